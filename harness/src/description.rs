@@ -31,12 +31,15 @@ use std::ops::Deref;
 pub struct Configured<'a, P: Process> {
     /// The options of the protocol's section.
     pub config: &'a P::Config,
+    /// The number of nodes. Only a run knows it.
+    #[doc(hidden)]
+    pub cluster_size: Option<u32>,
 }
 
 impl<'a, P: Process> Configured<'a, P> {
     /// These options. A protocol that contains another one gets its description with them.
     pub fn new(config: &'a P::Config) -> Self {
-        Configured { config }
+        Configured { config, cluster_size: None }
     }
 }
 
@@ -93,6 +96,7 @@ pub struct Description<'a, P: Protocol> {
     pub(crate) open_change: Option<OpenChange<P>>,
     validate: Option<fn(Configured<'_, P>) -> Option<String>>,
     set_client_policy: fn(&P::Config, &mut ClientPolicy),
+    pub(crate) place: fn(&mut P::Config, &sim_core::Settings),
     pub(crate) connect: fn(&mut P::Config, &mut ClientsOf<P::Service>),
     pub(crate) planting: bugs::Planting<P::Config>,
 }
@@ -124,6 +128,7 @@ impl<P: Protocol> Description<'_, P> {
             awaits_requests: None,
             validate: None,
             set_client_policy: |_, _| (),
+            place: |_, _| (),
             connect: |_, _| (),
             planting: bugs::Planting::new(),
         }
@@ -146,6 +151,20 @@ impl<P: Protocol> Description<'_, P> {
     #[doc(hidden)]
     pub fn client_policy(mut self, set: fn(&P::Config, &mut ClientPolicy)) -> Self {
         self.set_client_policy = set;
+        self
+    }
+
+    /// Before a run, completes the options that depend on where the nodes are.
+    #[doc(hidden)]
+    pub fn place(mut self, place: fn(&mut P::Config, &sim_core::Settings)) -> Self {
+        self.place = place;
+        self
+    }
+
+    /// Describes the work of a request, if the options define it. A comparison has ratios only between equal work.
+    #[doc(hidden)]
+    pub fn work(mut self, work: Option<String>) -> Self {
+        self.contract.work = work;
         self
     }
 

@@ -116,6 +116,8 @@ pub struct Extras {
     /// Whether to record the moments at which faults can aim. This is the one exception that changes a run, because
     /// unmodified programs must stop at their crash points for it.
     pub moments: bool,
+    /// Whether to record what a comparison needs about each period between two faults.
+    pub course: bool,
     /// The step before which a debugger can stop. It needs [`DigestDetail::EachStep`].
     pub breakpoint: Option<u64>,
     /// Which results further executions must confirm.

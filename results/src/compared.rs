@@ -2,6 +2,7 @@
 
 pub mod median;
 pub mod service;
+pub mod situation;
 pub mod table;
 
 use crate::measure::{OwnMeasure, Unit};
@@ -127,6 +128,11 @@ pub struct Contender {
     pub routes: String,
     /// What its protocol declares for these options.
     pub declared: Declared,
+    /// Its figures without faults, during each fault, and afterwards. Empty if its clients send no workload.
+    pub situations: Vec<situation::Situation>,
+    /// The most that it carries without faults, if extra runs could measure it.
+    pub capacity: Option<situation::Capacity>,
+    pub work: situation::Work,
 }
 
 impl Contender {
@@ -142,8 +148,7 @@ impl Contender {
 
     /// Whether the two can be compared on this measure.
     pub fn compares_with(&self, other: &Contender, measure: &str) -> bool {
-        // If a fault has hit only one of them, they have not done the same work.
-        if self.has_escaped_a_fault_of(other) || other.has_escaped_a_fault_of(self) {
+        if self.unlike(other).is_some() {
             return false;
         }
 
@@ -154,8 +159,46 @@ impl Contender {
         !is_total || self.summary.duration == other.summary.duration
     }
 
+    /// Why two protocols have not done the same work, if they have not. Between the variants of one protocol, a
+    /// different workload is the point of the comparison.
+    pub fn unlike(&self, other: &Contender) -> Option<String> {
+        for (one, another) in [(self, other), (other, self)] {
+            if one.has_escaped_a_fault_of(another) {
+                return Some(format!("a fault hit {} and not {}", another.name, one.name));
+            }
+        }
+
+        // An election is the same work with any requests.
+        let elects =
+            |one: &Contender| service::Service::of(&one.summary) == service::Service::Election;
+        if self.summary.protocol == other.summary.protocol || elects(self) || elects(other) {
+            return None;
+        }
+        let [own, others] = self.work.difference(&other.work)?;
+        Some(format!("{} gets {own}, and {} gets {others}", self.name, other.name))
+    }
+
+    /// The measures of each seed in which faults have not distorted this one. None if there are none. The costs of one
+    /// election or request do not depend on how long a fault lasts.
+    pub fn undisturbed(&self, measure: &str) -> Option<&BTreeMap<u64, BTreeMap<String, u64>>> {
+        let is_of_one = ["election-", "request-", "messages-per-election"]
+            .iter()
+            .any(|it| measure.starts_with(it));
+        if is_of_one || self.summary.fault_counts.iter().all(|fault| !fault.kind.lasts()) {
+            return Some(&self.measured);
+        }
+        let calm = &self.without_faults()?.measured;
+        (!measure.starts_with("unavailable") && calm.values().any(|run| run.contains_key(measure)))
+            .then_some(calm)
+    }
+
+    /// Its figures before the first fault.
+    pub fn without_faults(&self) -> Option<&situation::Situation> {
+        self.situations.iter().find(|situation| situation.phase == situation::Phase::Calm)
+    }
+
     /// Whether a written fault had no effect in any of its runs, but had one on another protocol of its scenario.
-    pub fn has_escaped_a_fault_of(&self, other: &Contender) -> bool {
+    fn has_escaped_a_fault_of(&self, other: &Contender) -> bool {
         let (own, others) = (&self.summary, &other.summary);
         let is_rival = own.protocol != others.protocol && own.scenario == others.scenario;
         is_rival
@@ -175,6 +218,8 @@ pub const IN_FLIGHT: &str = "requests in flight";
 pub struct Declared {
     /// The cluster goes on with any nodes down, up to this number.
     pub crashes: Option<u32>,
+    /// The sites whose loss leaves no quorum. None without sites, or if the quorums are unknown.
+    pub fatal_sites: Option<Vec<String>>,
     pub byzantine_nodes: Option<u32>,
     /// After this time, a node gives up on a silent one.
     pub timeout: Option<Span>,
@@ -241,10 +286,38 @@ pub struct Line {
     pub name: String,
     /// The points, sorted by the value of the key; at least two.
     pub points: Vec<Point>,
-    /// The exponent of the growth, in thousandths: the measure grows with this power of the key.
-    pub power: Option<Between<i64>>,
+    /// The law on which all points lie, if there is one.
+    pub law: Option<Law>,
     /// The expected values, if the protocol has a formula for them.
     pub closed: Option<Closed>,
+}
+
+/// How a measure grows with a key `x`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Law {
+    /// `a / x`
+    Inverse = -1,
+    Constant = 0,
+    /// `a x + b`
+    Linear = 1,
+    /// `a x² + b x`, or `a x² + b`
+    Quadratic = 2,
+}
+
+impl Law {
+    /// The highest power of the key, in thousandths.
+    pub fn power(self) -> i64 {
+        self as i64 * 1_000
+    }
+
+    pub fn words(self, key: &str) -> String {
+        match self {
+            Law::Inverse => format!("inversely proportional to {key}"),
+            Law::Constant => "constant".to_owned(),
+            Law::Linear => format!("linear in {key}"),
+            Law::Quadratic => format!("quadratic in {key}"),
+        }
+    }
 }
 
 /// The measured value for one value of the key.

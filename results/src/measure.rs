@@ -93,3 +93,11 @@ impl Measure {
         MEASURES.iter().find(|measure| measure.name == name)
     }
 }
+
+impl Measure {
+    /// Whether it has one value in each run, and is a distribution only over several runs.
+    pub fn is_once_per_run(&self) -> bool {
+        ["unavailable", "write-outage", "client-outage", "start-up", "recovery"]
+            .contains(&self.name)
+    }
+}

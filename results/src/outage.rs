@@ -11,6 +11,8 @@ pub enum Cause {
     // No running node reaches enough others.
     NoQuorum,
     NeverHadLeader,
+    // No node has started an election yet.
+    ElectionTimeout,
     NoLeader,
     // A client waits for a node that is down, paused or cut off.
     DeadNode,
@@ -18,6 +20,11 @@ pub enum Cause {
     MissingNode,
     // For writes, in the place of `NoQuorum`: the clients sent none, because their reads were blocked.
     BehindReads,
+    SlowSync,
+    LostMessages,
+    LateMessages,
+    SlowNode,
+    FullDisk,
     #[default]
     Unknown,
 }
@@ -28,11 +35,17 @@ impl Cause {
             Cause::BlockedTransaction => "a blocked transaction",
             Cause::NoQuorum => "no quorum",
             Cause::NeverHadLeader => "never had a leader",
+            Cause::ElectionTimeout => "election timeout",
             Cause::NoLeader => "no leader",
             Cause::DeadNode => "clients at a dead node",
             Cause::MissingNode => "a node is missing",
             Cause::BehindReads => "clients wait for reads",
-            Cause::Unknown => "cause unknown",
+            Cause::SlowSync => "slow fsync",
+            Cause::LostMessages => "lost messages",
+            Cause::LateMessages => "late messages",
+            Cause::SlowNode => "a slow node",
+            Cause::FullDisk => "a full disk",
+            Cause::Unknown => "unknown",
         }
     }
 }
@@ -58,6 +71,8 @@ pub struct Outage {
     pub cause: Cause,
     pub end: End,
     pub has_fault: bool,
+    /// The kinds of the faults that were active in its first half. Only a comparison records them.
+    pub behind: Vec<crate::fault::FaultKind>,
     pub since: crate::Time,
     /// For `client-outage`: the site or the client. Empty if all clients waited about as long.
     pub place: String,

@@ -1,5 +1,7 @@
 //! What became of each request of a run. The measures of a benchmark are computed from this.
 
+use crate::fault::FaultKind;
+use crate::outage::Outage;
 use crate::{NodeId, Time};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -16,6 +18,41 @@ pub struct Requests {
     pub overloaded: Option<NodeId>,
     /// Where the clients sent their writes, and their reads. None if they do not say.
     pub routes: [Option<Route>; 2],
+    /// What only a comparison records.
+    pub course: Course,
+}
+
+/// How a run went from one fault to the next.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Course {
+    /// In the order of time. Each lasts until the next one starts.
+    pub periods: Vec<Period>,
+    /// The longest wait for any response and for a write, of those that ended in each period.
+    pub waits: Vec<Outage>,
+    /// The node that handled the most messages, requests and timers after the first response, and their number.
+    pub busiest_node: (NodeId, u64),
+    /// The most bytes on one link after the first response, and their sender.
+    pub busiest_link: (NodeId, u64),
+    /// The time from the first response to the end of the run.
+    pub serving: crate::Span,
+}
+
+/// A time in which the same faults are active.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Period {
+    pub from: Time,
+    /// The number and the kind of each active fault.
+    pub faults: Vec<(u32, FaultKind)>,
+    /// What was spent in it. The start-up of the cluster does not count.
+    pub spent: Spent,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Spent {
+    pub successes: u64,
+    pub messages: u64,
+    pub bytes: u64,
+    pub syncs: u64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -8,6 +8,7 @@ mod by_site;
 mod catch_up;
 mod causes;
 mod clients;
+mod course;
 mod disks;
 mod elections;
 mod faults;
@@ -33,11 +34,11 @@ use crate::files::Change;
 use crate::foreign::{ForeignEffect, is_foreign};
 use crate::nodes::Nodes;
 use crate::observe::{
-    Cause, ClientCause, ClientStep, FaultPhase, FaultStep, Observer, Partition, Step,
+    Cause, ClientCause, ClientStep, FaultPhase, FaultStep, Lost, LostTo, Observer, Partition, Step,
 };
 use crate::outcome::Outcome;
 use crate::process::{NodeId, Process};
-use crate::requests::Fate;
+use crate::requests::{Fate, Spent};
 use crate::service::{Answer, ClientEffect, Ending, RequestId, Service};
 use crate::time::{Span, Time};
 use crate::trace::Highlight;
@@ -76,6 +77,7 @@ pub struct Measures {
     transactions: Transactions,
     locks: Locks,
     beats: Beats,
+    course: Option<Box<course::Recorder>>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -121,6 +123,7 @@ impl Measures {
             transactions: Transactions::default(),
             locks: Locks::default(),
             beats: Beats::new(healed),
+            course: None,
         }
     }
 
@@ -128,6 +131,27 @@ impl Measures {
     pub fn with_sites(mut self, sites: Option<crate::sites::Sites>) -> Self {
         self.clients.by_site = sites.map(by_site::BySite::new);
         self
+    }
+
+    /// Also records the [`Course`](crate::requests::Course) of the run.
+    pub fn record_course(&mut self, network: &crate::settings::NetworkSettings) {
+        self.course = Some(Box::new(course::Recorder::new(network.bandwidth.is_some())));
+        self.outages.keep_each_period();
+        self.write_outages.keep_each_period();
+    }
+
+    fn spent(&self) -> Spent {
+        let Counts { messages, bytes, syncs, .. } = self.counts;
+        Spent { successes: self.clients.ok, messages, bytes, syncs }
+    }
+
+    /// A link has lost a message.
+    pub fn note_loss(&mut self, lost: &Lost) {
+        if let Some(course) = &mut self.course
+            && matches!(lost.why, LostTo::Chance | LostTo::Corruption)
+        {
+            course.losses.push((lost.at, lost.from.is_client() || lost.to.is_client()));
+        }
     }
 
     /// Whether an operation has succeeded that started after all faults had healed.
@@ -217,6 +241,7 @@ impl Measures {
             // Changes of role.
             Fact::Campaigns { epoch } => {
                 self.elections.campaigns(*epoch);
+                self.course.iter_mut().for_each(|course| course.attempts.push(at));
                 self.counts.campaigns_after_heal += u64::from(at > self.healed);
                 let cluster = &Cluster {
                     faults: &self.faults,
@@ -298,7 +323,10 @@ impl Measures {
         self.counts.struck += u64::from(starts);
 
         // Find out which nodes have stopped or resumed. The rest needs only these changes.
-        let Some(changes) = self.faults.note(step) else { return };
+        let changes = self.faults.note(step);
+        let spent = self.spent();
+        self.course.iter_mut().for_each(|course| course.fault(step, &self.faults, spent));
+        let Some(changes) = changes else { return };
         if starts && step.kind.is_crash() {
             self.transactions.crash(step.hit, at);
             for node in step.hit.iter().filter(|node| !node.is_client()) {
@@ -393,6 +421,8 @@ impl Measures {
         for outages in all {
             outages.succeeds(id, is_read, at, &self.faults, self.healed);
         }
+        let spent = self.spent();
+        self.course.iter_mut().for_each(|course| course.succeeds(at, spent));
     }
 
     /// A node has answered a request, and has not refused it.
@@ -467,6 +497,19 @@ impl Measures {
         }
     }
 
+    fn add_course(&mut self, end: Time, outcome: &mut Outcome) {
+        let mut waits = Vec::new();
+        for outages in [&self.outages, &self.write_outages] {
+            for wait in outages.of_each_period(end, &self.faults) {
+                waits.push(self.explain("unavailable", &wait));
+            }
+        }
+        if let Some(recorder) = self.course.take() {
+            outcome.details.requests.course = recorder.finish(end, self.spent());
+            outcome.details.requests.course.waits = waits;
+        }
+    }
+
     /// Writes the measures into an outcome. `end` is the end of the run.
     pub fn finish(mut self, end: Time, outcome: &mut Outcome) {
         // Count the clients as unserved only if they have waited for more than half of the time since all faults
@@ -500,6 +543,7 @@ impl Measures {
         self.clients.add_latencies(end, outcome);
         outcome.details.requests = self.clients.take_requests(end);
         self.add_outages(end, outcome);
+        self.add_course(end, outcome);
         let has_decided = self.catch_up.decided > 0;
         self.leaders.finish(end, &self.outages, has_decided, outcome);
         self.elections.finish(end, outcome);
@@ -544,6 +588,11 @@ impl<P: Process> Observer<P> for Measures {
             }
         }
 
+        if let Some(course) = &mut self.course {
+            let has_synced = matches!(step.cause, Cause::Synced);
+            course.step(step.node, step.at, has_synced, step.kinds.any_of(Kinds::SYNCS));
+        }
+
         for effect in step.effects {
             match effect {
                 // Foreign code answers clients with messages. Like the answers of other protocols, they do not count.
@@ -561,12 +610,18 @@ impl<P: Process> Observer<P> for Measures {
                         Target::Peers => nodes.len() as u64 - 1,
                     };
                     self.counts.messages += copies;
-                    if (P::REPORTING.elects)(message) {
+                    let elects = (P::REPORTING.elects)(message);
+                    if elects {
                         let is_timeout = matches!(step.cause, Cause::Timer(_));
                         self.elections.sends(step.node, copies, is_timeout);
                     }
                     self.counts.handled.carry(step.node, *to, nodes.len());
-                    self.counts.bytes += copies * u64::from(P::size(message));
+                    let size = P::size(message);
+                    self.counts.bytes += copies * u64::from(size);
+                    if let Some(course) = &mut self.course {
+                        let starts_election = elects && matches!(step.cause, Cause::Timer(_));
+                        course.sends(step.node, *to, size, starts_election.then_some(step.at));
+                    }
                 }
 
                 Effect::Sync => self.counts.syncs += 1,

@@ -55,9 +55,9 @@ fn try_items(cluster: &mut dyn Cluster<Bank>, exam: &mut Exam) {
                 }
             }
             BankOp::Lists(ref steps) => {
-                has_lists |= is_success;
                 for step in steps {
-                    let (Item::List(key) | Item::Account(key)) = step.item();
+                    let Item::List(key) = step.item() else { continue };
+                    has_lists |= is_success;
                     lists.observe(key.into(), works);
                 }
             }

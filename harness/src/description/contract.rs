@@ -62,6 +62,8 @@ pub struct Contract<'a> {
 
     /// The number of nodes to which the options give a state to start from.
     pub given_nodes: Option<u32>,
+    /// The work of a request, if the options define it.
+    pub work: Option<String>,
     pub(super) hosts: Hosts<'a>,
     pub(super) validate_operation: Validate<'a>,
     pub(crate) matching: Box<dyn Fn(u32) -> Matching + 'a>,
@@ -100,6 +102,7 @@ impl Default for Contract<'_> {
             pipeline: None,
 
             given_nodes: None,
+            work: None,
             hosts: Box::new(|_| Vec::new()),
             validate_operation: Box::new(|_| None),
             matching: Box::new(|_| Matching::default()),

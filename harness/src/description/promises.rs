@@ -107,6 +107,15 @@ impl<P: Protocol> Description<'_, P> {
         self
     }
 
+    /// Withdraws the promises so far, unless the options are safe. The properties are still checked.
+    #[doc(hidden)]
+    pub fn promises_only_if(mut self, is_safe: bool) -> Self {
+        if !is_safe {
+            self.contract.own_promises.clear();
+        }
+        self
+    }
+
     /// These properties have a meaning only if the options meet a condition; see [`without`](Self::without).
     pub fn only_if(mut self, applies: bool, properties: &[Property]) -> Self {
         self.info.add_conditional(properties);

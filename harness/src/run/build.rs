@@ -35,7 +35,8 @@ pub(super) fn with_simulation<P: Protocol>(
     let mut config = job.options.get::<P::Config>().clone();
     let clients::Fitted { mut clients, policy, warnings } =
         with_default::<P, _>(|description| clients::fit(description, info, job, &mut config));
-    let description = P::describe(Configured::new(&config)).with_service(&policy);
+    let options = Configured { config: &config, cluster_size: Some(job.settings.nodes) };
+    let description = P::describe(options).with_service(&policy);
 
     // Create the observers. The clients learn how many equal replies they need, and their check gets their settings.
     let mut observers = Observers::<P>::new(job, &description);

@@ -24,6 +24,7 @@ pub(super) fn fit<P: Protocol>(
     config: &mut P::Config,
 ) -> Fitted<P::Service> {
     type ClientOf<P> = <<P as sim_core::Process>::Service as Service>::Client;
+    (description.place)(config, &job.settings);
     let Some(given) = &job.clients else {
         let policy = description.completed_policy(config, ClientPolicy::default());
         return Fitted { clients: None, policy, warnings: Vec::new() };

@@ -61,10 +61,15 @@ impl General {
         let is_recorded = trace.is_some() || recording.is_some() || extras.coverage;
         let records = (trace, recording, extras.coverage.then(Reach::default));
 
+        let mut measures =
+            Measures::new(heal).with_sites(sim_core::sites::Sites::of(&job.settings.network));
+        if extras.course {
+            measures.record_course(&job.settings.network);
+        }
+
         Box::new(General {
             digest: (extras.digest != DigestDetail::Off).then(Digest::default),
-            measures: Measures::new(heal)
-                .with_sites(sim_core::sites::Sites::of(&job.settings.network)),
+            measures,
             violations: Vec::new(),
             catch_up: CatchUp::new(heal, in_order),
             order: Order::default(),
@@ -232,6 +237,7 @@ impl<P: Protocol> Observer<P> for Observers<P> {
     }
 
     fn lost(&mut self, lost: &Lost) {
+        self.general.measures.note_loss(lost);
         Observer::<P>::lost(&mut self.general.digest, lost);
         Observer::<P>::lost(&mut self.general.records, lost);
     }

@@ -9,7 +9,9 @@ pub mod multi_paxos;
 #[cfg(feature = "paxos")]
 pub mod paxos;
 #[cfg(any(feature = "raft", feature = "paxos", feature = "zab", feature = "baselines"))]
+pub mod places;
 mod properties;
+mod quorums;
 #[cfg(feature = "raft")]
 pub mod raft;
 #[cfg(feature = "baselines")]

@@ -7,6 +7,7 @@ use crate::text::measure_tables::{SHARES, quantity, too_few};
 use crate::verdict::listed;
 use crate::words::{counted, either};
 use results::compared::median::FEWEST;
+use results::compared::situation::{CLIENTS_SERVED, Phase};
 use results::compared::table::{Cell, Row, Tone};
 use results::compared::{Compared, Contender, Survival};
 use results::judge::State;
@@ -34,12 +35,16 @@ pub(super) fn row(
 
     // The source decides the unit. A measure may also declare whether more or less is better.
     let (unit, better) = match source {
-        Source::Verdict | Source::Guarantee(_) | Source::Setting(_) | Source::Tolerates(_) => {
-            ("", None)
-        }
+        Source::Verdict
+        | Source::Guarantee(_)
+        | Source::FatalSites
+        | Source::Setting(_)
+        | Source::Tolerates(_) => ("", None),
         Source::Timeout => ("time", None),
-        Source::Measure(name) | Source::Pooled(name) => {
+        Source::Capacity => ("ratio", Some(Better::More)),
+        Source::Measure(name) | Source::Pooled(name) | Source::Within(name) => {
             row.measure = name.to_owned();
+            row.situation = matches!(source, Source::Within(_));
             unit_and_direction(compared, name)
         }
         _ => ("count", None),
@@ -56,6 +61,11 @@ pub(super) fn row(
             Source::Crashes => {
                 declared(contender.declared.crashes.map(u64::from), "count", "(by design)")
             }
+            Source::FatalSites => match &contender.declared.fatal_sites {
+                Some(sites) if sites.is_empty() => plain("none"),
+                Some(sites) => plain(&either(sites)),
+                None => plain(DASH),
+            },
             Source::ByzantineNodes => {
                 declared(contender.declared.byzantine_nodes.map(u64::from), "count", "(by design)")
             }
@@ -72,16 +82,19 @@ pub(super) fn row(
                 plain(setting.map_or(DASH, |(_, value)| value))
             }
 
-            Source::Measure(name) | Source::Pooled(name) => {
-                // Take the values of each run, or those of all runs together if the measure is pooled.
-                let is_pooled = matches!(source, Source::Pooled(_));
-                let series_of = if is_pooled { Series::pooled } else { Series::of };
-                let own = series_of(contender, name).without_gaps();
+            Source::Capacity => capacity(contender, &compared.contenders[indices[0]]),
+            Source::Measure(name) | Source::Pooled(name) | Source::Within(name) => {
+                let series_of = |contender| match source {
+                    Source::Pooled(_) => Series::pooled(contender, name),
+                    Source::Within(_) => Series::within(contender, group, name),
+                    _ => Series::of(contender, name),
+                };
+                let own = series_of(contender).without_gaps();
                 let mut cell = measured(&own, &row.unit);
 
                 // Add the ratio to the first column.
                 if index != indices[0] {
-                    let first = series_of(&compared.contenders[indices[0]], name).without_gaps();
+                    let first = series_of(&compared.contenders[indices[0]]).without_gaps();
                     if !has_no_service(&own) && !has_no_service(&first) {
                         add_ratio(&mut cell, &own, &first, better);
                     }
@@ -95,6 +108,9 @@ pub(super) fn row(
 
 /// The unit of a measure, and which of its values are better, if any.
 fn unit_and_direction(compared: &Compared, name: &str) -> (&'static str, Option<Better>) {
+    if name == CLIENTS_SERVED {
+        return ("ratio", Some(Better::More));
+    }
     let own = compared.contenders.iter().flat_map(|contender| &contender.summary.own_measures);
     let meaning = measure_ranking::of(own, name).filter(|_| !name.ends_with(".count"));
 
@@ -113,6 +129,30 @@ fn declared(value: Option<u64>, unit: &str, how: &str) -> Cell {
     let Some(value) = value else { return plain(DASH) };
     let mut cell = plain(&quantity(unit, value));
     (cell.values, cell.spread) = (Some([value; 3]), how.to_owned());
+    cell
+}
+
+/// The highest throughput of a contender with its limit. Without a limit, it is a lower bound, which has no ratio.
+fn capacity<'a>(contender: &'a Contender, first: &'a Contender) -> Cell {
+    let Some(own) = &contender.capacity else { return plain(DASH) };
+    let series = Series::among(contender, &own.measured, "goodput");
+    let mut cell = measured(&series, "ratio");
+    let Some(limit) = &own.limit else {
+        cell.text.insert(0, '≥');
+        return cell;
+    };
+
+    cell.notes.push(format!("limit: {limit}"));
+    if let Some(base) = first.capacity.as_ref().filter(|base| base.limit.is_some())
+        && !std::ptr::eq(contender, first)
+    {
+        add_ratio(
+            &mut cell,
+            &series,
+            &Series::among(first, &base.measured, "goodput"),
+            Some(Better::More),
+        );
+    }
     cell
 }
 
@@ -215,7 +255,7 @@ fn measured(series: &Series<'_>, unit: &str) -> Cell {
     }
 
     cell.spread = format_spread(series, unit, values);
-    cell.notes = explain_median(series, unit, median);
+    cell.notes = explain_median(series);
     cell
 }
 
@@ -230,9 +270,13 @@ fn has_no_service(series: &Series<'_>) -> bool {
     series.is_outage() && is_zero && starts_too_late(&series.contender.summary)
 }
 
+fn is_share(series: &Series<'_>) -> bool {
+    SHARES.contains(&series.name) || series.name == CLIENTS_SERVED
+}
+
 /// Formats one value of a measure: a share as a percentage, and any other in its unit.
 fn format_value(series: &Series<'_>, unit: &str, value: u64) -> String {
-    if SHARES.contains(&series.name) { percent(value) } else { number(unit, value) }
+    if is_share(series) { percent(value) } else { number(unit, value) }
 }
 
 /// Formats a narrow spread as `±12%`, and a wide one as `(3ms–90ms)`.
@@ -245,7 +289,7 @@ fn format_spread(series: &Series<'_>, unit: &str, [median, min, max]: [u64; 3]) 
     // A share is a percentage already, so it always gets a range.
     let from = format_value(series, unit, min);
     let to = format_value(series, unit, max);
-    if SHARES.contains(&series.name) {
+    if is_share(series) {
         if from == to {
             return String::new();
         }
@@ -256,35 +300,25 @@ fn format_spread(series: &Series<'_>, unit: &str, [median, min, max]: [u64; 3]) 
     if percent <= 50.0 { format!("±{percent}%") } else { format!("({from}–{to})") }
 }
 
-/// Returns the notes of a cell: the place or the cause of an outage, or else the value before the faults.
-fn explain_median(series: &Series<'_>, unit: &str, median: u64) -> Vec<String> {
+/// Returns the notes of a cell: the place or the cause of an outage.
+fn explain_median(series: &Series<'_>) -> Vec<String> {
     if series.name == "client-outage" {
         return Vec::from_iter(place(series));
     }
     if series.is_outage() {
         return cause(series);
     }
-    if let Some(before) = before_faults(series, median) {
-        return vec![format!("{} before the faults", number(unit, before))];
-    }
 
     let elections = series.contender.summary.measure("elections");
     if series.name == "leaderless" && elections.is_none_or(|elections| elections.p50 == 0) {
-        return vec![Cause::NeverHadLeader.words().to_owned()];
+        return vec![format!("cause: {}", Cause::NeverHadLeader.words())];
     }
     Vec::from_iter(in_some_runs(series))
 }
 
 fn in_some_runs(series: &Series<'_>) -> Option<String> {
-    let runs = series.contender.measured.len();
+    let runs = series.runs.len();
     (series.values.len() < runs).then(|| format!("in {} of {runs} runs", series.values.len()))
-}
-
-/// The median response time before the first fault, if the faults have changed it by half.
-fn before_faults(series: &Series<'_>, shown: u64) -> Option<u64> {
-    let measure = format!("{}.before", series.measure.trim_end_matches(".p50"));
-    let [before, ..] = Series::of(series.contender, &measure).range()?;
-    (2 * before.max(shown) > 3 * before.min(shown)).then_some(before)
 }
 
 fn percent(thousandths: u64) -> String {
@@ -293,8 +327,7 @@ fn percent(thousandths: u64) -> String {
 
 /// The sites or clients that lost their service, if most runs with an outage agree on them.
 fn place(series: &Series<'_>) -> Option<String> {
-    let outages =
-        series.contender.outages.values().flatten().filter(|outage| outage.measure == series.name);
+    let outages = series.outages.values().flatten().filter(|outage| outage.measure == series.name);
     let places = super::overview::grouped(outages.map(|outage| (outage.place.clone(), ())));
 
     let all: usize = places.iter().map(|(_, runs)| runs.len()).sum();
@@ -305,7 +338,7 @@ fn place(series: &Series<'_>) -> Option<String> {
 
 /// Returns notes on the cause with the most outage time in all runs, and on how most of its outages ended.
 fn cause(series: &Series<'_>) -> Vec<String> {
-    let all_outages = series.contender.outages.values().flatten();
+    let all_outages = series.outages.values().flatten();
     let outages = Vec::from_iter(all_outages.filter(|outage| outage.measure == series.name));
 
     // Add up the time of each cause, and take the cause with the most.
@@ -322,7 +355,7 @@ fn cause(series: &Series<'_>) -> Vec<String> {
     // Mention an end only if more than half of the runs had it.
     let with_cause = outages.iter().filter(|outage| outage.cause == cause);
     let ends = Vec::from_iter(with_cause.map(|outage| outage.end));
-    let mut notes = vec![cause.words().to_owned()];
+    let mut notes = vec![format!("cause: {}", cause.words())];
     for (end, words) in
         [(End::WithFault, "until the fault ended"), (End::Never, "until the run ended")]
     {
@@ -330,6 +363,21 @@ fn cause(series: &Series<'_>) -> Vec<String> {
         if 2 * count > series.values.len() {
             notes.push(words.to_owned());
         }
+    }
+
+    // Name the fault behind it, unless the title of the situation does.
+    let is_random = series.contender.situations.iter().any(|situation| {
+        situation.phase == Phase::DuringRandom && std::ptr::eq(series.runs, &situation.measured)
+    });
+    if is_random || std::ptr::eq(series.runs, &series.contender.measured) {
+        let kinds =
+            outages.iter().filter(|outage| outage.cause == cause).flat_map(|outage| &outage.behind);
+        let kinds = super::overview::grouped(kinds.map(|kind| (kind.name().to_owned(), ())));
+        let most = kinds
+            .iter()
+            .max_by_key(|(_, runs)| runs.len())
+            .filter(|(_, runs)| 2 * runs.len() > ends.len());
+        notes.extend(most.map(|(kind, _)| format!("fault: {kind}")));
     }
 
     // Say if the cause occurs in fewer than half of the runs.

@@ -56,9 +56,7 @@ fn curves(Plot { key, x, y, curves, .. }: &Plot) -> Table {
             }
         });
         let mut text = Vec::from_iter(points).join(", ");
-        text.extend(
-            curve.power.map(|power| format!("; scales like {key}^{:.1}", power as f64 / 1e3)),
-        );
+        text.extend(curve.law.as_ref().map(|law| format!("; {law}")));
 
         if let Some((formula, values)) = &curve.formula {
             text += &format!(

@@ -5,6 +5,7 @@ use super::overview::{self, Detail};
 use super::series::{Series, is_significant, main_value};
 use crate::json::{expected, line, properties};
 use crate::text::measure_ranking;
+use results::compared::situation::CLIENTS_SERVED;
 use results::compared::{Compared, Contender, Difference, Growth, Line, Rhythms, own_measures};
 use results::json::compared as output;
 use results::measure::{Better, Measure, OwnMeasure, Stake, with_own};
@@ -31,7 +32,12 @@ pub(super) fn whole(compared: &Compared, detail: Detail) -> output::Compared {
 
     // The short report shows the measures of the first table.
     let rows = overview.tables.iter().take(1).flat_map(|table| &table.rows);
-    let shown = Vec::from_iter(rows.map(|row| row.measure.clone()).filter(|name| !name.is_empty()));
+    let mut shown = Vec::new();
+    for name in
+        rows.map(|row| &row.measure).filter(|name| !name.is_empty() && *name != CLIENTS_SERVED)
+    {
+        shown.extend((!shown.contains(name)).then(|| name.clone()));
+    }
 
     let apart = |found: &Difference| difference(found, &names, &own, &shown);
     let answer = phrases(&overview.sentences.join(" "), &names);
@@ -331,7 +337,7 @@ fn drawn(growth: &Growth, line: &Line) -> output::Line {
     output::Line {
         name: line.name.clone(),
         points: points.collect(),
-        power: line.power.map(|power| [power.median, power.from, power.to]),
+        power: line.law.map(|law| [law.power(); 3]),
         closed,
         words: Vec::from_iter(medians).join(", "),
     }

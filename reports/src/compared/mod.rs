@@ -5,6 +5,7 @@
 //! | `overview` | the verdict, and the following parts together |
 //! | `tables` `notes` | a table for each place on the other axes; the warnings and the set-up |
 //! | `rows` | the fixed rows of each service |
+//! | `situations` | the rows for the times without faults, during each fault, and afterwards |
 //! | `cells` `series` | what a row shows of a contender, and the values of its seeds |
 //! | `plots` | the curves of a sweep |
 //! | `details` | the tables of the set-up, of formulas and of small runs |
@@ -26,6 +27,7 @@ mod page;
 mod plots;
 mod rows;
 mod series;
+mod situations;
 mod tables;
 mod text;
 

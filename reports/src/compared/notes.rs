@@ -15,21 +15,6 @@ pub(super) fn of(compared: &Compared) -> Vec<String> {
     let contenders = &compared.contenders;
     let have_all_run = contenders.iter().all(|contender| contender.summary.seeds.run > 0);
 
-    // Say if the contenders offer different services.
-    let mut services = Vec::new();
-    for contender in contenders {
-        let service = Service::of(&contender.summary).words().to_owned();
-        if !services.contains(&service) {
-            services.push(service);
-        }
-    }
-    if services.len() > 1 && have_all_run {
-        let names = join(&services);
-        all.push(format!(
-            "The protocols offer different services ({names}), so the table has only the rows that apply to all."
-        ));
-    }
-
     all.extend(group_caveats(contenders));
 
     // List the requirements that stayed open. Those that compare contenders belong to no summary, so wrap them in one.
@@ -52,14 +37,6 @@ fn group_caveats(contenders: &[Contender]) -> Vec<String> {
     for contender in contenders {
         for caveat in caveats(contender) {
             named_caveats.push((caveat, contender.name.clone()));
-        }
-    }
-
-    for contender in contenders {
-        if contenders.iter().any(|other| contender.has_escaped_a_fault_of(other)) {
-            let caveat =
-                "a fault hit only other columns, so the table has no ratios between these and them";
-            named_caveats.push((caveat.to_owned(), contender.name.clone()));
         }
     }
 

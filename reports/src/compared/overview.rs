@@ -1,10 +1,10 @@
 //! Builds what all formats show.
 
-use super::{cells, notes, plots, rows, tables};
+use super::{cells, notes, plots, rows, situations, tables};
 use crate::verdict::{listed, untested};
 use crate::words::{count, counted, join};
-use results::compared::Compared;
 use results::compared::table::{Cell, Overview, Row, Table};
+use results::compared::{Compared, Contender};
 use results::judge::{Judgement, State};
 use results::outcome::Verdict;
 
@@ -26,16 +26,28 @@ pub(super) fn of(compared: &Compared, detail: Detail) -> Overview {
 
     overview.tables = tables::of(compared, detail);
     overview.plots = plots::of(compared, &overview.tables);
+    let mut unchanged = Vec::new();
     if detail != Detail::Stable {
         for table in &mut overview.tables {
+            let titles = situations::arrange(table, compared, detail == Detail::Main);
             tables::shorten(table, &compared.contenders[0].summary.chosen);
+            if !titles.is_empty() {
+                unchanged.push((titles.join("; "), table.title.clone()));
+            }
         }
     }
 
     let sentence;
     (overview.verdict, sentence) = verdict(compared);
     overview.sentences = [sentence].into_iter().chain(guarantee(&overview.tables)).collect();
-    overview.notes = notes::of(compared);
+    for (titles, places) in grouped(unchanged.into_iter()) {
+        let is_everywhere = places.len() == overview.tables.len();
+        let place = if is_everywhere { String::new() } else { format!(" ({})", places.join("; ")) };
+        overview
+            .notes
+            .push(format!("{titles}{place}: no outage, and about the latencies without faults."));
+    }
+    overview.notes.append(&mut notes::of(compared));
     overview.legend = legend(&overview.tables);
     overview
 }
@@ -60,7 +72,13 @@ pub(super) fn legend(tables: &[Table]) -> String {
         (has_ratio(cells::LESS), "\"less\" means lower than in the first column"),
         (has_ratio("?"), "? means too few seeds (under 6) to rule out chance"),
         (cells().any(|cell| cell.text == cells::DASH), "- means not measured"),
-        (cells().any(|cell| cell.text.starts_with('≥')), "≥ means that the wait never ended"),
+        (measured().any(|cell| cell.text.starts_with('≥')), "≥ means that the wait never ended"),
+        (
+            rows().any(|row| {
+                row.label == rows::CAPACITY && row.cells.iter().any(|it| it.text.starts_with('≥'))
+            }),
+            "a capacity with ≥ still grew with the most clients tried",
+        ),
         (rows().any(|row| row.label.contains(".p")), ".pN means the Nth percentile"),
     ]);
 
@@ -130,6 +148,12 @@ pub fn verdict(compared: &Compared) -> (Verdict, String) {
         }
     };
 
+    let sentence = match unlike_work(compared) {
+        Some(why) if worst == Verdict::Holds => format!("{why} {sentence}"),
+        Some(why) => format!("{sentence} {why}"),
+        None => sentence,
+    };
+
     // A violation is more surprising than a pass, so it precedes one even if it does not decide the verdict.
     let violation = broken_in_extra_runs(compared)
         .or_else(|| unpromised_violation(compared))
@@ -140,6 +164,20 @@ pub fn verdict(compared: &Compared) -> (Verdict, String) {
         None => sentence,
     };
     (worst, sentence)
+}
+
+/// Says why a column has no ratios to the first one of its table.
+fn unlike_work(compared: &Compared) -> Option<String> {
+    let place = |contender: &Contender| {
+        contender.place_beside(contender.axes.first().map_or("", |(key, _)| key))
+    };
+    compared.contenders.iter().filter(|contender| contender.summary.seeds.run > 0).find_map(
+        |contender| {
+            let first =
+                compared.contenders.iter().find(|first| place(first) == place(contender))?;
+            Some(format!("Different work has no ratios: {}.", first.unlike(contender)?))
+        },
+    )
 }
 
 /// Says which contenders have violated a property that they do not promise in this scenario.

@@ -4,7 +4,7 @@ use super::overview::grouped;
 use super::rows;
 use super::series::Series;
 use results::compared::table::{Curve, Plot, Row, Table};
-use results::compared::{Compared, Contender};
+use results::compared::{Compared, Contender, Law};
 use results::{CompactSort, SpanRange};
 
 /// A sweep of these keys changes the load.
@@ -40,7 +40,7 @@ pub(super) fn of(compared: &Compared, tables: &[Table]) -> Vec<Plot> {
 fn rows_to_plot<'a>(compared: &Compared, key: &str, table: &'a Table) -> Vec<&'a Row> {
     let asked = rows::asked(compared);
     let mut ranked = Vec::new();
-    for row in table.rows.iter().filter(|row| !row.measure.is_empty()) {
+    for row in table.rows.iter().filter(|row| !row.measure.is_empty() && !row.situation) {
         let asked_index = asked.iter().position(|name| *name == row.measure);
         let is_usual = is_usual(compared, key, row);
         let is_minor = row.group != "Speed" && !is_usual;
@@ -93,7 +93,19 @@ fn plot(
         Some(_) => None,
     };
     let is_pooled = label == measure && rows::is_pooled(compared, measure);
-    let series = if is_pooled { Series::pooled } else { Series::of };
+
+    // Plot the time without faults, if all contenders have the measure for it.
+    let all = || compared.contenders.iter();
+    let is_calm = !is_pooled && all().all(|contender| contender.undisturbed(measure).is_some());
+    let series = |contender| match (is_pooled, is_calm) {
+        (true, _) => Series::pooled(contender, measure),
+        (_, true) => Series::undisturbed(contender, measure),
+        _ => Series::of(contender, measure),
+    };
+    if is_calm && all().any(|contender| !std::ptr::eq(series(contender).runs, &contender.measured))
+    {
+        plot.y.0 += " without faults";
+    }
 
     // Contenders that differ only in the key form one curve.
     let indices =
@@ -107,7 +119,7 @@ fn plot(
                 continue;
             };
             plot.x = axis;
-            if let Some(y) = series(contender, measure).without_gaps().range() {
+            if let Some(y) = series(*contender).without_gaps().range() {
                 points.push((swept, (text, x, y)));
             }
         }
@@ -116,15 +128,13 @@ fn plot(
         }
         points.compact_sort_by(|(a, _), (b, _)| a.total_cmp(b));
 
-        // Add the fitted power and the formula, if they cover the same points.
+        // Add the law and the formula, if they cover the same points.
         let mut curve = Curve::default();
         let mut lines = growth.iter().flat_map(|growth| &growth.lines);
         let fitted = lines.find(|line| line.name == name && line.points.len() == points.len());
         if let Some(line) = fitted {
-            // Fit no power to a time, because an outage jumps with the quorum.
-            if unit != "time" {
-                curve.power = line.power.map(|power| power.median);
-            }
+            curve.power = line.law.map(Law::power);
+            curve.law = line.law.map(|law| law.words(key));
             curve.formula = line.closed.clone().map(|closed| (closed.formula, closed.values));
         }
 
@@ -153,7 +163,7 @@ impl Position {
         let (swept, unit) = number(text)?;
         let (x, axis) = match across {
             Some(measure) => {
-                let [median, ..] = Series::of(contender, measure).range()?;
+                let [median, ..] = Series::undisturbed(contender, measure).range()?;
                 (median as f64, ("operations per second".into(), "ratio".into()))
             }
             None => (swept, (key.to_owned(), unit.to_owned())),

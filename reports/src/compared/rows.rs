@@ -13,6 +13,7 @@ pub(super) enum Source<'a> {
     Verdict,
     Guarantee(&'a Guarantee),
     Crashes,
+    FatalSites,
     ByzantineNodes,
     Timeout,
     Nodes,
@@ -20,14 +21,20 @@ pub(super) enum Source<'a> {
     Measure(&'a str),
     /// A statistic of the values of all runs together.
     Pooled(&'a str),
+    /// The median of the runs in the situation that is the group of the row.
+    Within(&'a str),
+    Capacity,
     Setting(&'a str),
     /// A row of the fault model, by its label.
     Tolerates(&'a str),
 }
-use Source::{ByzantineNodes, Crashes, Measure, Nodes, Timeout};
+use Source::{ByzantineNodes, Crashes, FatalSites, Measure, Nodes, Timeout};
 
 pub(super) const GUARANTEES: &str = "Guarantees";
 pub(super) const SETTINGS: &str = "Settings";
+pub(super) const SPEED: &str = "Speed";
+pub(super) const CAPACITY: &str = "capacity per second";
+pub(super) const PACE: &str = "clients' pace per second";
 pub(super) const COST: &str = "Cost";
 pub(super) const OTHERS: &str = "All others";
 pub(super) const PROMISES: &str = "promises in this scenario";
@@ -38,6 +45,7 @@ const WITH_LOAD: &[Service] = &[Store, Transactions, Lock, Other];
 #[rustfmt::skip]
 const FIXED: &[(&str, &str, Source<'_>, &[Service])] = &[
     (GUARANTEES, "crashes tolerated", Crashes, &[Store, Election, Transactions, Lock]),
+    (GUARANTEES, "sites whose loss stops it", FatalSites, &[Store, Election, Transactions, Lock]),
     (GUARANTEES, BYZANTINE, ByzantineNodes, &[Store]),
     ("Availability", "time without a leader", Measure("leaderless"), &[Election]),
     ("Availability", "time with two leaders", Measure("leaders-overlap"), &[Election]),
@@ -52,12 +60,13 @@ const FIXED: &[(&str, &str, Source<'_>, &[Service])] = &[
     ("Availability", "longest lock handover", Measure("takeover-time.max"), &[Lock]),
     ("Availability", "longest failover", Measure("failover.max"), &[Store, Lock]),
     ("Availability", "failure-detection timeout", Timeout, &[Store, Election, Transactions, Lock]),
-    ("Speed", "longest re-election", Measure("election-time.max"), &[Election]),
-    ("Speed", "read latency", Measure("read-response-time.p50"), &[Store]),
-    ("Speed", "write latency", Measure("write-response-time.p50"), &[Store]),
-    ("Speed", "latency", Measure("response-time.p50"), &[Transactions, Lock, Other]),
-    ("Speed", "p99 latency", Measure("response-time.p99"), WITH_LOAD),
-    ("Speed", "operations per second", Measure("goodput"), &[Store, Transactions, Other]),
+    (SPEED, "longest re-election", Measure("election-time.max"), &[Election]),
+    (SPEED, "read latency", Measure("read-response-time.p50"), &[Store]),
+    (SPEED, "write latency", Measure("write-response-time.p50"), &[Store]),
+    (SPEED, "latency", Measure("response-time.p50"), &[Transactions, Lock, Other]),
+    (SPEED, "p99 latency", Measure("response-time.p99"), WITH_LOAD),
+    (SPEED, "operations per second", Measure("goodput"), &[Store, Transactions, Other]),
+    (SPEED, CAPACITY, Source::Capacity, WITH_LOAD),
     ("Cost", "nodes", Nodes, ANY),
     ("Cost", "elections", Measure("elections"), &[Store, Election]),
     ("Cost", "messages per election", Measure("messages-per-election"), &[Election]),
@@ -107,11 +116,13 @@ pub(super) fn fixed(compared: &Compared) -> Vec<(&str, &str, Source<'_>)> {
     );
 
     for (group, label, source, of) in FIXED {
-        let applies = |Contender { summary, .. }: &Contender| match source {
+        let applies = |Contender { summary, declared, capacity, .. }: &Contender| match source {
             Measure(name) => {
                 !measure_ranking::misleads(name.split('.').next().unwrap_or(name), summary)
                     && (summary.max_clients() > 0 || of.contains(&Election) || !of.contains(&Other))
             }
+            FatalSites => declared.fatal_sites.is_some(),
+            Source::Capacity => capacity.is_some(),
             _ => true,
         };
         if services.iter().all(|service| of.contains(service))

@@ -6,14 +6,20 @@ use results::compared::median::{between, is_one_sided};
 use results::compared::service::{elects, has_leading_clients};
 use results::json::compared::Gap;
 use results::measure::OwnMeasure;
-use results::outage::End;
+use results::outage::{End, Outage};
 use results::sorted::VecMap;
+use std::collections::BTreeMap;
+
+type Runs = BTreeMap<u64, BTreeMap<String, u64>>;
 
 pub(super) struct Series<'a> {
     pub contender: &'a Contender,
     /// Without its statistic.
     pub name: &'a str,
     pub measure: &'a str,
+    /// The measures and the outages of each seed: those of the whole runs, or of one situation.
+    pub runs: &'a Runs,
+    pub outages: &'a BTreeMap<u64, Vec<Outage>>,
     pub values: VecMap<u64, u64>,
     /// The statistic of all runs together, if it replaces the median.
     pub pooled: Option<u64>,
@@ -29,8 +35,32 @@ pub(super) fn main_value(OwnMeasure { measure, .. }: &OwnMeasure) -> String {
 }
 
 impl<'a> Series<'a> {
-    /// Leaves out each 0 that only means that there was nothing to measure.
     pub(crate) fn of(contender: &'a Contender, measure: &'a str) -> Series<'a> {
+        Series::among(contender, &contender.measured, measure)
+    }
+
+    /// The series without faults, if there is one, and otherwise that of the whole runs.
+    pub(crate) fn undisturbed(contender: &'a Contender, measure: &'a str) -> Series<'a> {
+        Series::among(
+            contender,
+            contender.undisturbed(measure).unwrap_or(&contender.measured),
+            measure,
+        )
+    }
+
+    /// The series of the situation with this title. It is empty if the contender was never in it.
+    pub(crate) fn within(contender: &'a Contender, title: &str, measure: &'a str) -> Series<'a> {
+        static NO_RUNS: Runs = Runs::new();
+        match contender.situations.iter().find(|situation| situation.title == title) {
+            Some(own) => {
+                Series { outages: &own.outages, ..Series::among(contender, &own.measured, measure) }
+            }
+            None => Series::among(contender, &NO_RUNS, measure),
+        }
+    }
+
+    /// Leaves out each 0 that only means that there was nothing to measure.
+    pub(crate) fn among(contender: &'a Contender, all: &'a Runs, measure: &'a str) -> Series<'a> {
         let summary = &contender.summary;
         let measure = match measure {
             "election-time.max" if has_leading_clients(summary) => "takeover-time.max",
@@ -53,10 +83,18 @@ impl<'a> Series<'a> {
             _ => "",
         };
 
-        let runs = contender.measured.iter().filter(|(_, run)| run.get(basis) != Some(&0));
+        let runs = all.iter().filter(|(_, run)| run.get(basis) != Some(&0));
         let mut values = VecMap::new();
         values.extend(runs.filter_map(|(seed, run)| Some((*seed, *run.get(measure)?))));
-        Series { contender, name, measure, values, pooled: None }
+        Series {
+            contender,
+            name,
+            measure,
+            runs: all,
+            outages: &contender.outages,
+            values,
+            pooled: None,
+        }
     }
 
     /// The series of a statistic that covers all runs.
@@ -83,7 +121,7 @@ impl<'a> Series<'a> {
     /// A wait that is only the gap between two answers counts as 0. One without an end counts until `duration`.
     pub(crate) fn without_gaps(mut self) -> Self {
         if self.is_outage() {
-            for (seed, outages) in &self.contender.outages {
+            for (seed, outages) in self.outages {
                 let outage = outages.iter().find(|outage| outage.measure == self.name);
                 self.values
                     .entry(*seed)
@@ -108,6 +146,10 @@ impl<'a> Series<'a> {
             return all.is_some_and(|all| is_lower_bound(all, self.statistic(), value));
         }
 
+        // The latencies of a situation are those of requests that have succeeded.
+        if !self.is_outage() && !std::ptr::eq(self.runs, &self.contender.measured) {
+            return false;
+        }
         if self.name.ends_with("response-time") {
             let open =
                 self.contender.lower_bounds.iter().find(|(measure, _)| measure == self.measure);
@@ -116,7 +158,7 @@ impl<'a> Series<'a> {
             });
         }
 
-        let mut outages = self.contender.outages.values().flatten();
+        let mut outages = self.outages.values().flatten();
         match outages.find(|outage| outage.measure == self.name && outage.length.0 == value) {
             Some(outage) => outage.end == End::Never,
             None => self.statistic() != "count" && all.is_some_and(|all| all.is_open(value)),

@@ -3,20 +3,10 @@
 use super::cells::{self, DASH, LESS, MORE};
 use super::overview::{Detail, grouped};
 use super::rows::{self, OTHERS, RELEASED, SETTINGS, Source};
+use super::situations;
 use results::compared::table::{Row, Table};
 use results::compared::{Compared, Contender};
 use results::compared::{IN_FLIGHT, PER_MESSAGE};
-use results::outage::Cause;
-
-const KNOWN_CAUSES: [Cause; 7] = [
-    Cause::BlockedTransaction,
-    Cause::NoQuorum,
-    Cause::NeverHadLeader,
-    Cause::NoLeader,
-    Cause::DeadNode,
-    Cause::MissingNode,
-    Cause::BehindReads,
-];
 
 /// Returns the main tables. The first axis of the comparison gives the columns, and the other axes give the tables.
 pub(super) fn of(compared: &Compared, detail: Detail) -> Vec<Table> {
@@ -29,7 +19,7 @@ pub(super) fn of(compared: &Compared, detail: Detail) -> Vec<Table> {
     for (label, measure) in &by_site {
         let end =
             sources.iter().position(|(group, ..)| *group == rows::COST).unwrap_or(sources.len());
-        sources.insert(end, ("Speed", label, Source::Measure(measure)));
+        sources.insert(end, (rows::SPEED, label, Source::Measure(measure)));
     }
     for (group, name) in &added {
         let is_pooled = rows::is_pooled(compared, name);
@@ -88,6 +78,7 @@ fn table(
         table.rows.insert(end, row);
     }
 
+    table.rows.append(&mut situations::rows(compared, &indices, sources));
     table.heads = contenders.into_iter().map(head).collect();
     table.title = title;
     table.contenders = indices;
@@ -135,16 +126,8 @@ pub(super) fn shorten(table: &mut Table, chosen: &[String]) {
         }
     }
 
-    // Label the cause of an outage, which is the first note of its cell.
-    for cell in table.rows.iter_mut().flat_map(|row| &mut row.cells) {
-        if let Some(note) = cell.notes.first_mut()
-            && KNOWN_CAUSES.iter().any(|cause| cause.words() == note.as_str())
-        {
-            note.insert_str(0, "cause: ");
-        }
-    }
-
-    let outage = table.rows.iter().find(|row| row.measure == "unavailable.p50").cloned();
+    let outage =
+        table.rows.iter().find(|row| row.measure == "unavailable.p50" && !row.situation).cloned();
     let lacks_election_cost = table.rows.iter().any(|row| {
         row.measure.starts_with("messages-per-election")
             && row.cells.iter().any(|cell| cell.text == DASH)

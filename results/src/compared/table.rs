@@ -37,8 +37,11 @@ pub struct Table {
 #[schemars(rename = "TableRow")]
 #[non_exhaustive]
 pub struct Row {
-    /// `Guarantees`, `Availability`, `Speed`, `Cost`, `More`, `Settings` or `All others`.
+    /// `Guarantees`, `Availability`, `Speed`, `Cost`, `More`, `Settings`, `All others`, or the title of a situation.
     pub group: String,
+    /// Whether the row covers only the situation that `group` names, instead of the whole runs.
+    #[serde(default)]
+    pub situation: bool,
     pub label: String,
     /// The metric, with its statistic. Empty if the row shows no metric.
     pub measure: String,
@@ -95,8 +98,11 @@ pub struct Curve {
     pub name: String,
     /// For each value of the swept key: its text, its `x` coordinate, and the median, smallest and largest `y`.
     pub points: Vec<(String, f64, [u64; 3])>,
-    /// The power of the key with which it grows, in thousandths.
+    /// The highest power of the key in `law`, in thousandths.
     pub power: Option<i64>,
+    /// The law on which all points lie: `linear in nodes`. Null if there is none.
+    #[serde(default)]
+    pub law: Option<String>,
     /// The formula of the protocol, and its value at each point.
     pub formula: Option<(String, Vec<u64>)>,
 }

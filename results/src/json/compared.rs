@@ -321,7 +321,8 @@ pub struct Line {
     /// What its contenders have in common. Empty when there is only one line.
     pub name: String,
     pub points: Vec<Point>,
-    /// The power with which it grows, in thousandths, and the ends of its interval. Null where it is not known.
+    /// The highest power of the key in thousandths, three times. Null unless the points lie on a constant, linear,
+    /// quadratic or inverse law.
     pub power: Option<[i64; 3]>,
     /// The values of the formula of the protocol. Null where it has none.
     pub closed: Option<Formula>,

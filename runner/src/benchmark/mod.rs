@@ -21,6 +21,7 @@ mod window;
 
 pub(crate) use client::{fastest, stall_limit};
 pub(crate) use habits::Habits;
+pub(crate) use window::of as window;
 
 use crate::run::Case;
 use client::Client;
@@ -63,7 +64,7 @@ pub(crate) fn add(case: &Case<'_>, habits: Habits, outcome: &mut Outcome) {
     let mut measured = Outcome::default();
     for (client, waits) in clients.iter().zip(&waits_by_client) {
         let site = sites.as_ref().map(|sites| sites.site_of(client.id));
-        add_response_times(waits, site, outcome.details.requests.first_fault, &mut measured);
+        add_response_times(waits, site, &mut measured);
     }
     measured.counts.insert("goodput".into(), goodput(&outcome.details.requests.calls, &window));
     overload::add(case, &window, outcome);
@@ -125,20 +126,13 @@ fn weighted_waits(clients: &[Client], has_sites: bool) -> Vec<Vec<Wait>> {
     each
 }
 
-/// Adds the waits of one client. The samples of its site are called like `response-time.asia reads`. Those before the
-/// first fault also have the ending `.before`.
-fn add_response_times(
-    waits: &[Wait],
-    site: Option<&str>,
-    first_fault: Option<Time>,
-    outcome: &mut Outcome,
-) {
+/// Adds the waits of one client. The samples of its site are called like `response-time.asia reads`.
+fn add_response_times(waits: &[Wait], site: Option<&str>, outcome: &mut Outcome) {
     let kinds = [(true, "read-response-time", KINDS[0]), (false, "write-response-time", KINDS[1])];
     for (is_read, measure, kind) in kinds {
-        // Collect the lengths of all waits, of those without an answer, and of those before the first fault.
+        // Collect the lengths of all waits, and of those without an answer.
         let mut lengths = Vec::new();
         let mut open = Vec::new();
-        let mut before = Vec::new();
         for wait in waits.iter().filter(|wait| wait.is_read == is_read) {
             // Skip quick errors, because they would make the service seem fast.
             let is_quick_error = !wait.has_stalled && wait.fate != Some(Fate::Succeeded);
@@ -149,8 +143,6 @@ fn add_response_times(
             lengths.push(wait.length.0);
             if wait.is_open {
                 open.push(wait.length.0);
-            } else if first_fault.is_some_and(|fault| wait.due + wait.length < fault) {
-                before.push(wait.length.0);
             }
         }
         if lengths.is_empty() {
@@ -166,9 +158,6 @@ fn add_response_times(
             ]);
         }
         for name in names {
-            if !before.is_empty() {
-                outcome.samples.entry(format!("{name}.before")).or_default().0.extend(&before);
-            }
             if !open.is_empty() {
                 outcome.details.open_waits.entry(name.clone()).or_default().0.extend(&open);
             }

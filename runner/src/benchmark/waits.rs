@@ -12,7 +12,6 @@ use std::ops::Range;
 #[derive(Clone, Copy)]
 pub(super) struct Wait {
     pub is_read: bool,
-    pub due: Time,
     pub length: Span,
     /// None if the client was blocked, and never sent it.
     pub fate: Option<Fate>,
@@ -48,7 +47,6 @@ pub(super) fn of(client: &Client) -> Vec<Wait> {
         }
         waits.push(Wait {
             is_read: call.is_read,
-            due: call.called,
             length,
             fate: Some(call.fate),
             is_open,
@@ -113,7 +111,7 @@ fn add_unsent(
             _ => same_kind.wait(call, due, window),
         };
         let is_lost = due < lost_until && !(quick_other.is_some() && is_read != call.is_read);
-        waits.push(Wait { is_read, due, length, fate: None, is_open, is_lost, has_stalled: true });
+        waits.push(Wait { is_read, length, fate: None, is_open, is_lost, has_stalled: true });
         due = due + pace;
     }
     Some(due)

@@ -8,7 +8,7 @@ use sim_core::{Span, Time};
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-pub(super) fn of(case: &Case<'_>, outcome: &Outcome) -> Range<Time> {
+pub(crate) fn of(case: &Case<'_>, outcome: &Outcome) -> Range<Time> {
     let Requests { calls, first_fault, first_healing, .. } = &outcome.details.requests;
     let end = case.plan.heal.min(Time::ZERO + outcome.duration);
 

@@ -8,6 +8,7 @@ use sim_core::fault::FaultKind;
 use sim_core::outage::{Cause, End, Outage};
 use sim_core::outcome::Outcome;
 use sim_core::requests::Fate;
+use sim_core::sites::Sites;
 use sim_core::summary::Summary;
 use sim_core::{NodeId, Span, SpanRange};
 
@@ -19,14 +20,15 @@ const MAX_EXHAUSTIVE_NODES: u32 = 9;
 const MAX_NODES: u32 = 128;
 
 /// Returns the longest waits of a run with their causes, without the ordinary gaps between two answers.
-pub(super) fn outages(
+pub(super) fn real_outages(
+    waits: &[Outage],
     runner: &Runner<'_>,
     case: &Case<'_>,
     outcome: &Outcome,
     latency: Span,
 ) -> Vec<Outage> {
     let usual = usual_wait(case, outcome, latency);
-    let mut all = outcome.details.outages.clone();
+    let mut all = waits.to_vec();
     all.retain_mut(|outage| {
         // Keep the outages of a benchmark, which has applied its own limit.
         if outage.measure == "client-outage" {
@@ -59,7 +61,7 @@ pub(super) fn outages(
 /// long and the cluster has really stopped.
 fn is_real_outage(outage: &Outage, outcome: &Outcome, usual: Span) -> bool {
     match outage.cause {
-        Cause::NoQuorum | Cause::NoLeader => true,
+        Cause::NoQuorum | Cause::ElectionTimeout | Cause::NoLeader => true,
         Cause::DeadNode | Cause::Unknown if spares_a_client(outage, outcome, usual) => false,
         _ => outage.length >= SHORTEST[usize::from(!outage.has_fault)],
     }
@@ -86,10 +88,18 @@ fn correct_cause(outage: &mut Outage, runner: &Runner<'_>, case: &Case<'_>, outc
         None if !has_majority && outage.cause == Cause::DeadNode => outage.cause = Cause::Unknown,
         _ => {}
     }
+
+    // With a quorum, a timer ends these waits. A fault that has ended before was not the cure.
+    let is_one_timeout = outage.length * 4 <= case.scenario.clients.timeout * 5;
+    let needs_no_healing = matches!(outage.cause, Cause::ElectionTimeout | Cause::NoLeader)
+        || outage.cause == Cause::DeadNode && is_one_timeout;
+    if needs_no_healing && outage.end == End::WithFault {
+        outage.end = End::ByItself;
+    }
 }
 
 /// The longest wait that is no outage. `latency` is the median of the slower kind of request.
-fn usual_wait(case: &Case<'_>, outcome: &Outcome, latency: Span) -> Span {
+pub(super) fn usual_wait(case: &Case<'_>, outcome: &Outcome, latency: Span) -> Span {
     // Without a success, the latency is that of the requests which still wait.
     if outcome.counts.get("ok") == Some(&0) {
         return Span::ZERO;
@@ -142,6 +152,7 @@ pub(super) fn declared(
         && !protocol.info().is_foreign
     {
         declared.crashes = tolerated_crashes(runner, nodes);
+        declared.fatal_sites = declared.crashes.and_then(|_| fatal_sites(runner, nodes));
         declared.byzantine_nodes = Some(contract.max_byzantine(nodes));
     }
 
@@ -190,6 +201,20 @@ fn escaped_faults(runner: &Runner<'_>, summary: &Summary) -> Vec<u32> {
         }
     }
     escaped
+}
+
+/// The sites without whose nodes no quorum is left.
+fn fatal_sites(runner: &Runner<'_>, nodes: u32) -> Option<Vec<String>> {
+    let sites = Sites::of(&runner.scenario.network)?;
+    let others = |site: &String| {
+        Vec::from_iter((0..nodes).map(NodeId).filter(|node| sites.site_of(*node) != site))
+    };
+    let groups = Vec::from_iter(sites.names.iter().map(others));
+
+    let case = Case { nodes, ..runner.sample_case(0) };
+    let answers = runner.protocol().quorums(&case.job(Extras::default()), &groups)?;
+    let fatal = sites.names.iter().zip(answers).filter(|(_, is_quorum)| !is_quorum);
+    Some(fatal.map(|(site, _)| site.clone()).collect())
 }
 
 /// One less than the fewest crashes that leave no quorum. None if the protocol promises nothing under crashes, has

@@ -1,12 +1,10 @@
 //! How measures grow with a number that was swept, such as the number of nodes.
 //!
-//! For each seed, a line is fitted to the logarithms of the key and of the measure (least squares). Its slope is the
-//! power with which the measure grows. The result is the median of all seeds with its confidence interval, so that one
-//! unusual seed has little influence. Next to it is the power of the protocol's own formula.
+//! A law is named only if all points lie on it, and only if faults have not distorted them.
 
-use super::{FEWEST, between, quantities, theory};
+use super::{between, quantities, theory};
 use crate::run::Runner;
-use sim_core::compared::{Between, Closed, Contender, Growth, Line, Point};
+use sim_core::compared::{Closed, Contender, Growth, Law, Line, Point};
 use sim_core::measure::Unit;
 
 /// The growth of every measure with every key that was swept.
@@ -66,11 +64,17 @@ fn line(
     contenders: &[Contender],
 ) -> Option<Line> {
     // Each member gives one point: the median of its seeds.
+    let is_undisturbed =
+        family.members.iter().all(|(_, index)| contenders[*index].undisturbed(measure).is_some());
     let mut points = Vec::new();
     for (x, index) in &family.members {
         let contender = contenders.get(*index)?;
+        let runs = contender
+            .undisturbed(measure)
+            .filter(|_| is_undisturbed)
+            .unwrap_or(&contender.measured);
         let values: Vec<u64> =
-            contender.measured.values().filter_map(|seed| seed.get(measure)).copied().collect();
+            runs.values().filter_map(|seed| seed.get(measure)).copied().collect();
         if values.is_empty() {
             return None;
         }
@@ -80,7 +84,7 @@ fn line(
         return None;
     }
 
-    let power = power(measure, family, contenders);
+    let law = law(&points).filter(|_| is_undisturbed);
 
     // Put the protocol's formula beside the points if it has one, and otherwise what its runs predict.
     let (_, first_member) = family.members[0];
@@ -89,7 +93,7 @@ fn line(
         .and_then(|(_, runner)| closed_form(runner, key, measure, unit, &points))
         .or_else(|| predicted(measure, unit, &points, contenders));
 
-    Some(Line { name: family.name.clone(), points, power, closed })
+    Some(Line { name: family.name.clone(), points, law, closed })
 }
 
 /// Evaluates the protocol's formula for a measure at each point. Formulas exist only for the number of nodes.
@@ -123,31 +127,53 @@ fn predicted(measure: &str, unit: Unit, points: &[Point], all: &[Contender]) -> 
     Some(Closed { formula: first.formula.clone(), about: first.about.clone(), values })
 }
 
-/// The power with which a measure grows, in thousandths; none if too few seeds have the measure for every value of the
-/// key.
-fn power(measure: &str, family: &Family, contenders: &[Contender]) -> Option<Between<i64>> {
-    let (_, first) = family.members[0];
-    let slope = |seed: &u64| {
-        let points = family.members.iter().map(|(x, index)| {
-            let value = *contenders[*index].measured.get(seed)?.get(measure)?;
-            (value > 0 && *x > 0.0).then(|| (libm::log(*x), libm::log(value as f64)))
-        });
-        slope(&points.collect::<Option<Vec<_>>>()?)
-    };
-    let slopes = contenders[first].measured.keys().filter_map(slope);
-    let slopes: Vec<i64> = slopes.map(|slope| libm::round(slope * 1_000.0) as i64).collect();
-    (slopes.len() >= FEWEST).then(|| between(slopes))
+/// The simplest law from which no point is further than 3 %. It needs three points, and a key that at least doubles.
+fn law(points: &[Point]) -> Option<Law> {
+    const TOLERANCE: f64 = 0.03;
+    type Form = fn(f64) -> [f64; 2];
+    const FORMS: [(Law, Form); 5] = [
+        (Law::Constant, |_| [1.0, 0.0]),
+        (Law::Inverse, |x| [1.0 / x, 0.0]),
+        (Law::Linear, |x| [x, 1.0]),
+        (Law::Quadratic, |x| [x * x, x]),
+        (Law::Quadratic, |x| [x * x, 1.0]),
+    ];
+
+    let [first, _, .., last] = points else { return None };
+    if first.x <= 0.0
+        || last.x < 2.0 * first.x
+        || points.iter().any(|point| point.value.median == 0)
+    {
+        return None;
+    }
+
+    for (law, form) in FORMS {
+        // Divide the terms by the value, so that the fit has the smallest relative errors.
+        let terms = Vec::from_iter(
+            points.iter().map(|it| form(it.x).map(|term| term / it.value.median as f64)),
+        );
+        let [a, b] = fit(&terms);
+        let is_close = terms.iter().all(|[u, v]| (a * u + b * v - 1.0).abs() <= TOLERANCE);
+
+        // Three points fit many curves, so the highest term must grow, and must make up half of the last value.
+        let leads = a * terms[terms.len() - 1][0] >= 0.5 || law == Law::Linear && a > 0.0;
+        if is_close && leads {
+            return Some(law);
+        }
+    }
+    None
 }
 
-/// The slope of the least-squares line through these points.
-fn slope(points: &[(f64, f64)]) -> Option<f64> {
-    let count = points.len() as f64;
-    let mean = |of: fn(&(f64, f64)) -> f64| points.iter().map(of).sum::<f64>() / count;
-    let x = mean(|point| point.0);
-    let y = mean(|point| point.1);
-    let spread: f64 = points.iter().map(|point| (point.0 - x) * (point.0 - x)).sum();
-    let together: f64 = points.iter().map(|point| (point.0 - x) * (point.1 - y)).sum();
-    (spread > 0.0).then(|| together / spread)
+/// The factors with which the sum of two terms is closest to 1 at all points (least squares).
+fn fit(terms: &[[f64; 2]]) -> [f64; 2] {
+    let sum = |of: fn(f64, f64) -> f64| terms.iter().map(|[u, v]| of(*u, *v)).sum::<f64>();
+    let (uu, uv, vv) = (sum(|u, _| u * u), sum(|u, v| u * v), sum(|_, v| v * v));
+    let (u, v) = (sum(|u, _| u), sum(|_, v| v));
+    if vv == 0.0 {
+        return [u / uu, 0.0];
+    }
+    let determinant = uu * vv - uv * uv;
+    [(u * vv - v * uv) / determinant, (v * uu - u * uv) / determinant]
 }
 
 #[cfg(test)]
@@ -167,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn powers_are_found_for_each_protocol() {
+    fn laws_are_found_for_each_protocol() {
         let all: Vec<Contender> = [4, 8, 16, 32]
             .into_iter()
             .flat_map(|n| {
@@ -178,13 +204,32 @@ mod tests {
         assert_eq!(found.len(), 1);
         let Growth { key, measure, lines, .. } = &found[0];
         assert_eq!((key.as_str(), measure.as_str()), ("nodes", "messages"));
-        let told: Vec<(&str, i64)> = lines
-            .iter()
-            .map(|line| (line.name.as_str(), line.power.expect("twenty seeds").median))
-            .collect();
-        assert_eq!(told, [("linear", 1_000), ("square", 2_000)]);
+        let told: Vec<(&str, Option<Law>)> =
+            lines.iter().map(|line| (line.name.as_str(), line.law)).collect();
+        assert_eq!(told, [("linear", Some(Law::Linear)), ("square", Some(Law::Quadratic))]);
         let xs: Vec<f64> = lines[0].points.iter().map(|point| point.x).collect();
         assert_eq!(xs, [4.0, 8.0, 16.0, 32.0]);
+    }
+
+    #[test]
+    fn a_law_needs_three_points_that_lie_on_it() {
+        let law = |sizes: &[u64], value: fn(u64) -> u64| {
+            let all = Vec::from_iter(sizes.iter().map(|n| contender("p", *n, value)));
+            growth(&[], &all)[0].lines[0].law
+        };
+        assert_eq!(law(&[3, 5, 7], |n| 2_680 * (n - 1)), Some(Law::Linear));
+        assert_eq!(law(&[4, 7, 10], |n| 2_000 * n * (n - 1)), Some(Law::Quadratic));
+        assert_eq!(law(&[3, 5, 7], |_| 59_000), Some(Law::Constant));
+        assert_eq!(law(&[3, 5, 7], |n| 90_000 / n), Some(Law::Inverse));
+        assert_eq!(law(&[3, 5, 7], |n| if n == 3 { 5_000 } else { 58_000 }), None, "a step");
+        assert_eq!(law(&[2, 4, 8, 16], |n| 100 * n * n * n), None, "a cube");
+        assert_eq!(law(&[4, 16, 64], |n| 1_000 * n * u64::from(n.ilog2())), None, "n log n");
+        assert_eq!(law(&[3, 7], |n| 1_000 * n), None, "any two points lie on a line");
+        assert_eq!(
+            law(&[10, 11, 12], |n| 1_000 * n * n),
+            None,
+            "any curve is straight for a while"
+        );
     }
 
     #[test]

@@ -1,21 +1,17 @@
 //! The main properties of each service. A *probe* tests them: the contender's own scenario with one standard fault.
 
-use crate::run::{Extras, Runner};
-use crate::summarize::counts;
-use rayon::prelude::*;
-use scenarios::format::{self, Scenario, Setting};
+use super::probes::{Probed, Prober, quarter_in_seconds};
+use crate::run::Runner;
 use sim_core::compared::service::Service::{self, Election, Lock, Store, Transactions};
 use sim_core::compared::service::has_leading_clients;
-use sim_core::compared::{Compared, Contender, Guarantee, Survival};
+use sim_core::compared::{Contender, Guarantee, Survival};
 use sim_core::fault::FaultKind;
-use sim_core::judge::{Check, Source, State};
-use sim_core::outcome::{Finding, Outcome, Verdict};
+use sim_core::outcome::{Outcome, Verdict};
 use sim_core::summary::{SeedViolation, Summary};
 use std::collections::BTreeMap;
 
-/// A probe runs this many of the seeds, in clusters up to this size.
+/// A probe runs this many of the seeds.
 const RUNS: usize = 3;
-const MAX_NODES: u32 = 16;
 
 struct Fault {
     name: &'static str,
@@ -50,7 +46,9 @@ const CRASH: Fault = Fault {
 const ONE_LEADER: &[&str] = &["one-leader", "election-safety", "single-leader", "leaders-agree"];
 
 /// The services, the words, the names under which protocols check the property, and the fault.
-const ALL: [(&[Service], &str, &[&str], Fault); 9] = [
+type Row = (&'static [Service], &'static str, &'static [&'static str], Fault);
+
+static ALL: [Row; 9] = [
     (&[Lock], "no late write", &["fenced"], PAUSE),
     (&[Lock], "one holder", &["mutual-exclusion"], PAUSE),
     (
@@ -67,96 +65,55 @@ const ALL: [(&[Service], &str, &[&str], Fault); 9] = [
     (&[Transactions], "isolation", &["audits-add-up", "serializable"], CRASH),
 ];
 
-/// What probes need from their caller.
-pub trait Host: Sync {
-    /// The file from which the scenario of a runner was read.
-    fn text(&self, runner: &Runner<'_>) -> &str;
-    /// The command that repeats a seed with these settings.
-    fn replay(&self, runner: &Runner<'_>, seed: u64, settings: &[String]) -> String;
-    /// Whether the user has interrupted the command.
-    fn is_stopped(&self) -> bool;
-    /// Called after each contender.
-    fn step(&self);
+/// The guarantees that apply to the services of all contenders, because only these can be compared.
+pub(super) fn of(services: &[Service]) -> Vec<Guarantee> {
+    let new = |(_, title, _, fault): &Row| {
+        let mut guarantee = Guarantee::default();
+        guarantee.faults = fault.name.into();
+        guarantee.about = fault.about.into();
+        guarantee.label = format!("{title} {}", fault.about).trim_end().to_owned();
+        guarantee
+    };
+    rows(services).map(new).collect()
 }
 
-/// Probes each contender. A property that none of them checks is left out. If a probe violates any promise, the summary
-/// of its contender gets a failed check.
-pub fn guarantees(
-    compared: &mut Compared,
-    runners: &[(String, Runner<'_>)],
-    host: &dyn Host,
-) -> Vec<Guarantee> {
-    // Select the guarantees that apply to the services of all contenders, because only these can be compared.
-    let services = Service::all_of(&compared.contenders);
-    let mut rows = Vec::from_iter(&ALL);
-    rows.retain(|(applies_to, ..)| services.iter().all(|service| applies_to.contains(service)));
-    let mut all = vec![Guarantee::default(); rows.len()];
-
-    let mut files = Files::new();
-    for (index, (contender, (_, runner))) in compared.contenders.iter_mut().zip(runners).enumerate()
-    {
-        // Remember the runs of each probe, so that guarantees with the same fault share them.
-        let mut probes = BTreeMap::new();
-        for (guarantee, (_, title, names, fault)) in all.iter_mut().zip(&rows) {
-            guarantee.faults = fault.name.into();
-            guarantee.about = fault.about.into();
-            guarantee.label = format!("{title} {}", fault.about).trim_end().to_owned();
-
-            // If the clients are the leaders, test mutual exclusion among them instead.
-            let (names, fault) = if has_leading_clients(&contender.summary) {
-                (&["mutual-exclusion"][..], &SPLIT_CLIENTS)
-            } else {
-                (*names, fault)
-            };
-
-            // Judge the property by the runs of the probe, if the contender checks it at all.
-            let mut result = Survival::default();
-            result.contender = index;
-            match checked_property(contender, runner, title, names) {
-                Some(property) => {
-                    let runs = probes
-                        .entry(fault.forms)
-                        .or_insert_with(|| probe(contender, runner, fault, host, &mut files));
-                    let runs = runs.as_deref().unwrap_or_default();
-                    add_results(&mut result, &property, contender, runner, fault, runs);
-                }
-                None => result.is_unchecked = true,
-            }
-            guarantee.results.push(result);
-        }
-        let runs = probes.values().flatten().flatten();
-        if let Some(violation) = first_violation(runs, runner) {
-            // The extra run has also tested the planted bugs.
-            let summary = &mut contender.summary;
-            summary.untested.retain(|check| check.source != Source::Bug);
-            summary.untested.push(violation);
-        }
-        host.step();
-    }
-
-    // Drop the guarantees that no contender checks.
-    all.retain(|guarantee| guarantee.results.iter().any(|result| !result.is_unchecked));
-    all
+fn rows(services: &[Service]) -> impl Iterator<Item = &'static Row> {
+    ALL.iter()
+        .filter(|(applies_to, ..)| services.iter().all(|service| applies_to.contains(service)))
 }
 
-/// The failed check of the first promise that these runs have violated, with the command that replays it.
-fn first_violation<'a>(
-    runs: impl Iterator<Item = &'a (Outcome, String)>,
-    runner: &Runner<'_>,
-) -> Option<Check> {
-    for (outcome, replay) in runs {
-        let mut findings = outcome.findings.iter().filter(|finding| finding.promised);
-        let is_violated = |finding: &&Finding| {
-            finding.verdict == Verdict::Broken && counts(finding, &runner.scenario.expect)
+/// Probes the next contender, and adds its result to each guarantee.
+pub(super) fn add(
+    all: &mut [Guarantee],
+    services: &[Service],
+    contender: &Contender,
+    prober: &mut Prober<'_, '_>,
+) {
+    let runner = prober.runner;
+
+    // Remember the runs of each probe, so that guarantees with the same fault share them.
+    let mut probes = BTreeMap::new();
+    for (guarantee, (_, title, names, fault)) in all.iter_mut().zip(rows(services)) {
+        // If the clients are the leaders, test mutual exclusion among them instead.
+        let (names, fault) = if has_leading_clients(&contender.summary) {
+            (&["mutual-exclusion"][..], &SPLIT_CLIENTS)
+        } else {
+            (*names, fault)
         };
-        if let Some(finding) = findings.find(is_violated) {
-            let mut check = Check::open(Source::Runs, &finding.property, &finding.why());
-            check.state = State::Failed;
-            check.seed = Some(outcome.seed);
-            return Some(check.advising(replay));
+
+        // Judge the property by the runs of the probe, if the contender checks it at all.
+        let mut result = Survival::default();
+        result.contender = guarantee.results.len();
+        match checked_property(contender, runner, title, names) {
+            Some(property) => {
+                let runs =
+                    probes.entry(fault.forms).or_insert_with(|| probe(contender, fault, prober));
+                add_results(&mut result, &property, contender, runner, fault, runs);
+            }
+            None => result.is_unchecked = true,
         }
+        guarantee.results.push(result);
     }
-    None
 }
 
 /// The name under which a contender checks a guarantee. A property that some run has judged is preferred.
@@ -187,7 +144,7 @@ fn add_results(
     contender: &Contender,
     runner: &Runner<'_>,
     fault: &Fault,
-    runs: &[(Outcome, String)],
+    runs: &[Probed],
 ) {
     // The scenario may have a harder form of the fault, such as a crash that wipes the disk.
     let promises = runner.protocol().contract(runner.options()).promises();
@@ -198,7 +155,7 @@ fn add_results(
         contender.summary.fault_counts.iter().filter(|form| form.kind.verb() == fault.kind);
     result.is_promised = covers(fault.kind) && forms.all(|form| covers(form.kind));
 
-    for (outcome, replay) in runs {
+    for Probed { outcome, replay, .. } in runs {
         add_run(result, property, outcome, replay);
     }
     if !fault.forms.is_empty() {
@@ -210,83 +167,22 @@ fn add_results(
         || promises.iter().all(|promise| promise.property != "true-reads");
 }
 
-/// By file and settings. The variants of a file are read together.
-type Files<'a> = BTreeMap<(&'a str, [String; 2]), Option<Scenario>>;
-
-/// Runs a few seeds of a contender with a standard fault, and returns each run with its command. None if the fault
-/// cannot replace those of the scenario, or if runs are slow.
-fn probe<'a>(
-    contender: &Contender,
-    runner: &Runner<'_>,
-    fault: &Fault,
-    host: &'a dyn Host,
-    files: &mut Files<'a>,
-) -> Option<Vec<(Outcome, String)>> {
-    let summary = &contender.summary;
-    let has_own_plan = runner.scenario.nemesis.is_some() || runner.scenario.operations.is_some();
-    if runner.external().is_some() || has_own_plan || *summary.nodes.last()? > MAX_NODES {
-        return None;
-    }
-
+/// Runs a few seeds of a contender with a standard fault, and returns those in which it has occurred.
+fn probe(contender: &Contender, fault: &Fault, prober: &mut Prober<'_, '_>) -> Vec<Probed> {
     // Use the first form of the fault that the scenario accepts, and that occurs.
     let quarter = quarter_in_seconds(contender);
-    fault.forms.iter().find_map(|form| {
+    for form in fault.forms {
         let settings = [
             format!("duration={}s", 4 * quarter),
             format!(r#"faults=[{{at="{quarter}s",{form}}}]"#),
         ];
-
-        // Read the file with these settings once, and find the contender in it.
-        let file = files.entry((host.text(runner), settings.clone()));
-        let file = file.or_insert_with_key(|(text, _)| read_with(text, &settings, runner));
-        let (scenario, subject) = file.as_ref()?.members().find(|(scenario, subject)| {
-            let variant = scenario.variant.as_ref().map(|variant| &variant.name);
-            variant == contender.variant.as_ref() && subject.protocol == summary.protocol
-        })?;
-        let probe = Runner::new(runner.catalogue, "", scenario, subject, &runner.planted).ok()?;
-        probe.join_comparison();
-
-        let mut runs = Vec::new();
-        for outcome in run_with_fault(&probe, contender, fault.kind, host) {
-            let command = host.replay(runner, outcome.seed, &settings);
-            runs.push((outcome, command));
+        let mut runs = prober.run(contender, &settings, 0..RUNS);
+        runs.retain(|run| run.outcome.faults.counts.of(fault.kind) > 0);
+        if !runs.is_empty() {
+            return runs;
         }
-        if runs.is_empty() { None } else { Some(runs) }
-    })
-}
-
-/// Returns the length of a quarter of a probe's run. The fault must outlast the timeouts, and the sessions of a lock.
-fn quarter_in_seconds(Contender { summary, declared, .. }: &Contender) -> u64 {
-    let min = if Service::of(summary) == Lock || has_leading_clients(summary) { 15 } else { 1 };
-    let three_timeouts = declared.timeout.map_or(0, |time| (3 * time.0).div_ceil(1_000_000_000));
-    three_timeouts.clamp(min, 60)
-}
-
-/// Runs a probe on the first seeds of its contender. Returns only the runs in which the fault has occurred.
-fn run_with_fault(
-    probe: &Runner<'_>,
-    contender: &Contender,
-    kind: FaultKind,
-    host: &dyn Host,
-) -> Vec<Outcome> {
-    let monitor = |_| host.is_stopped();
-    Vec::from_iter(contender.measured.keys().take(RUNS))
-        .into_par_iter()
-        .filter_map(|seed| {
-            probe.run_case(&probe.case(*seed), Extras::confirmed(), &monitor).if_complete()
-        })
-        .map(|output| output.outcome)
-        .filter(|outcome| outcome.faults.counts.of(kind) > 0)
-        .collect()
-}
-
-/// Reads the text of a scenario with these settings. None if they do not fit it.
-fn read_with(text: &str, settings: &[String], runner: &Runner<'_>) -> Option<Scenario> {
-    let mut text = text.to_owned();
-    for setting in settings {
-        text = setting.parse::<Setting>().ok()?.apply(&text).ok()?;
     }
-    format::read(text.as_bytes(), "", &runner.catalogue).ok()
+    Vec::new()
 }
 
 /// Counts one run of a probe as unsafe, blocked or neither.

@@ -7,16 +7,20 @@
 
 mod availability;
 mod axes;
+mod capacity;
 mod fault_model;
 mod growth;
 mod guarantees;
 mod matrix;
+mod probes;
 mod setup;
+mod site_loss;
+mod situations;
 mod terms;
 mod theory;
 
-pub use guarantees::{Host, guarantees};
 pub use matrix::matrix;
+pub use probes::{Host, add_extra_runs};
 
 pub(crate) use terms::routes as describe_routes;
 
@@ -63,6 +67,7 @@ struct RunRecord {
     measured: Measured,
     time_series: TimeSeries,
     outages: Vec<Outage>,
+    situations: Vec<situations::Figures>,
     /// The response times among `measured` that are waits without an end.
     lower_bounds: Vec<String>,
     routes: [Option<Route>; 2],
@@ -98,7 +103,14 @@ impl RunRecord {
         let latency = latencies.iter().filter_map(|name| measured.get(*name)).max();
         let latency = Span(latency.copied().unwrap_or(0));
         RunRecord {
-            outages: availability::outages(runner, case, outcome, latency),
+            outages: availability::real_outages(
+                &outcome.details.outages,
+                runner,
+                case,
+                outcome,
+                latency,
+            ),
+            situations: situations::of_run(runner, case, outcome, latency),
             measured,
             lower_bounds,
             routes: outcome.details.requests.routes,
@@ -181,7 +193,14 @@ fn contender(
     let routes = [0, 1].map(|kind| by_seed.values().find_map(|run| run.routes[kind]));
     let caveats = terms::caveats(runner, &summary, routes, &outages);
 
-    let mut measured = by_seed.into_iter().map(|(seed, run)| (seed, run.measured)).collect();
+    let mut measured = BTreeMap::new();
+    let mut situations = Vec::new();
+    for (seed, run) in by_seed {
+        measured.insert(seed, run.measured);
+        run.situations
+            .into_iter()
+            .for_each(|figures| situations::add(&mut situations, seed, figures));
+    }
     if !runner.protocol().info().is_built_in {
         forget_unclaimed(&mut measured);
     }
@@ -204,6 +223,7 @@ fn contender(
         settings: terms::settings(runner, &timeouts),
         sites: sim_core::sites::Sites::of(&runner.scenario.network).unwrap_or_default().names,
         declared: availability::declared(runner, &summary, &timeouts),
+        work: terms::work(runner, &summary),
         timeouts,
         caveats,
 
@@ -212,6 +232,8 @@ fn contender(
         measured,
         lower_bounds,
         outages,
+        situations,
+        capacity: None,
         rhythms,
         theory,
     }

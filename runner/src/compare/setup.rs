@@ -8,6 +8,7 @@ use sim_core::compared::{Compared, Contender};
 use sim_core::fault::{Disturbs, FaultKind};
 use sim_core::settings::NetworkSettings;
 use sim_core::sites::Sites;
+use sim_core::summary::Summary;
 use sim_core::words::{either, join};
 
 /// With more different values, a line only says that they differ.
@@ -175,6 +176,16 @@ fn describe(sites: &Sites) -> String {
 }
 
 fn load(Contender { summary, .. }: &Contender, runner: &Runner<'_>) -> String {
+    let lists_steps = runner.protocol().contract(runner.options()).work.is_some();
+    pace(
+        summary,
+        runner,
+        &format!(" ({})", if lists_steps { "the listed steps" } else { &summary.load }),
+    )
+}
+
+/// The number of clients and how often they ask. `workload` stands between the two.
+pub(super) fn pace(summary: &Summary, runner: &Runner<'_>, workload: &str) -> String {
     match (summary.max_clients(), summary.listed) {
         (0, _) => "no clients".to_owned(),
         (_, Some(written)) => drawn(&[written as u32], "scripted request"),
@@ -183,7 +194,7 @@ fn load(Contender { summary, .. }: &Contender, runner: &Runner<'_>) -> String {
             let pace = interval.map_or(format!("a think time of {think}"), |every| {
                 format!("a request every {every}")
             });
-            format!("{} ({}) with {pace}", drawn(&summary.clients, "client"), summary.load)
+            format!("{}{workload} with {pace}", drawn(&summary.clients, "client"))
         }
     }
 }

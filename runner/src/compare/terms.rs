@@ -2,8 +2,10 @@
 
 use crate::run::Runner;
 use checkers::model::bank::BankLoad;
+use checkers::model::decisions::DecisionLoad;
 use checkers::model::kv::Kv;
 use sim_core::compared::service::Service;
+use sim_core::compared::situation::Work;
 use sim_core::compared::{IN_FLIGHT, PER_MESSAGE};
 use sim_core::outage::{Cause, Outage};
 use sim_core::requests::Route;
@@ -43,6 +45,31 @@ pub(super) fn settings(runner: &Runner<'_>, times: &[(String, String)]) -> Vec<(
         all.push(("clients.patience".to_owned(), patience.to_string()));
     }
     all
+}
+
+/// What the clients ask for. Stores and locks have one service with several sets of operations.
+pub(super) fn work(runner: &Runner<'_>, summary: &Summary) -> Work {
+    let protocol = runner.protocol();
+    let service = Service::of(summary);
+    let decisions =
+        runner.subject.load.as_ref().and_then(|load| load.options.downcast::<DecisionLoad>());
+    let requests = match (protocol.contract(runner.options()).work, service) {
+        (Some(steps), _) => format!("its steps ({steps})"),
+        _ if decisions.is_some_and(|load| load.rivals != 1) => {
+            "requests about values that may be chosen already".into()
+        }
+        (_, Service::Store | Service::Lock) => format!("the requests of {}", service.words()),
+        _ if summary.max_clients() == 0 => "no requests".into(),
+        _ => format!("the workload `{}`", summary.load),
+    };
+
+    let total = |name| summary.measure(name).map_or(0, |measure| measure.total);
+    let reads =
+        (total("reads") * 100).checked_div(total("ok")).filter(|_| service == Service::Store);
+    let has_own_clients = protocol.info().adapter.has_blocking_clients();
+    let pace =
+        if has_own_clients { String::new() } else { super::setup::pace(summary, runner, "") };
+    Work { requests, reads, pace }
 }
 
 /// Which node the clients ask first, for writes and for reads. Empty if they do not say.
@@ -111,20 +138,6 @@ pub(super) fn caveats(
              \"bank\"`"
                 .to_owned(),
         );
-    }
-
-    // Warn if requests may wait for an option of the protocol, and not for the network or the disks.
-    let clients = u64::from(summary.max_clients());
-    if let Some(pipeline) =
-        protocol.contract(runner.options()).pipeline.filter(|it| it.in_flight < clients)
-    {
-        all.push(format!(
-            "only {} of the {clients} clients can have a request in flight, which may limit its speed; \
-             raise `{}.{}`",
-            pipeline.in_flight,
-            protocol.name(),
-            pipeline.option
-        ));
     }
 
     // Warn if the cluster of a Byzantine protocol is too small to tolerate a fault.

@@ -29,6 +29,8 @@ impl Runner<'_> {
 
         // Simulate. A cancellation during the adapter's second run leaves the first one whole.
         let first_run = FirstRun { runner: self, monitor: latch, has_ended: Cell::new(false) };
+        let extras =
+            Extras { course: extras.course || self.is_compared.load(Ordering::Relaxed), ..extras };
         let mut output = self.protocol.run(&case.job(extras), &first_run);
         if latch.was_cancelled() && !first_run.has_ended.get() {
             cut_short(&mut output.outcome);

@@ -212,7 +212,7 @@ impl Known<'_> {
             }
             let name = key.get_ref().as_ref();
             match self.measure_named(name) {
-                Some(measure) => self.measure(*measure, value, &mut wanted, found),
+                Some(measure) => self.measure(*measure, of == "each", value, &mut wanted, found),
                 None => {
                     let names = self.measures.iter().map(|measure| measure.name);
                     found.say(unknown(key.span(), "metric", name, names));
@@ -255,6 +255,7 @@ impl Known<'_> {
     fn measure(
         &self,
         measure: Measure,
+        is_each: bool,
         value: Value<'_>,
         wanted: &mut Vec<MetricBound>,
         found: &mut Diagnostics,
@@ -268,11 +269,13 @@ impl Known<'_> {
 
         // A distribution needs a table of statistics, and any other measure must not have one.
         let span = value.span();
-        if measure.distribution {
+        if measure.is_once_per_run() && is_each && !value.get_ref().is_table() {
+            wanted.extend(self.bound(measure, Some(Statistic::Max), value, found));
+        } else if measure.distribution {
             let DeValue::Table(table) = value.into_inner() else {
                 let wrong = Draft::at(
                     span,
-                    format!("`{name}` has many values in a run, so it needs a statistic"),
+                    format!("`{name}` has many values {}, so it needs a statistic", place(measure)),
                 );
                 return found
                     .say(wrong.help(format!("write, for example, {name}.p99 = {example}")));
@@ -354,6 +357,11 @@ fn statistic(key: &Spanned<Cow<'_, str>>, found: &mut Diagnostics) -> Option<Sta
     statistic
 }
 
+/// Where a distribution has its many values.
+fn place(measure: Measure) -> &'static str {
+    if measure.is_once_per_run() { "in all runs together" } else { "in a run" }
+}
+
 /// Reads the comparisons of one measure: one if it has one value in a run, and otherwise one for each statistic.
 fn add_comparisons(
     measure: Measure,
@@ -378,8 +386,10 @@ fn add_comparisons(
     // A distribution needs a table with a key for each statistic.
     let span = value.span();
     let DeValue::Table(table) = value.into_inner() else {
-        let wrong =
-            Draft::at(span, format!("`{name}` has many values in a run, so it needs a statistic"));
+        let wrong = Draft::at(
+            span,
+            format!("`{name}` has many values {}, so it needs a statistic", place(measure)),
+        );
         let how = format!("compare one statistic: {name}.p99 = \"raft < pbft\"");
         return found.say(wrong.help(how));
     };

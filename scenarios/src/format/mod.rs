@@ -86,4 +86,4 @@ pub use value::usual_names;
 pub use variants::Variant;
 pub use with_faults::with_faults;
 pub use with_model::with_model;
-pub use write::write;
+pub use write::{fault_title, write};

@@ -325,7 +325,18 @@ impl KnownTrips<'_> {
         for (from, row) in rows {
             let targets = row.get_ref().as_table().ok_or_else(|| wrong(row.span(), NO_TABLE))?;
             for (to, trip) in targets {
-                let trip = value(trip.clone(), found).unwrap_or_default();
+                // As in a matrix, a plain number means milliseconds.
+                let trip = match trip.get_ref() {
+                    DeValue::Integer(_) | DeValue::Float(_) => {
+                        let millis: f64 = value(trip.clone(), found).unwrap_or_default();
+                        let why = "a round trip must be 0 to 3600000 milliseconds; write, for example, 60 or \"60ms\"";
+                        if !(0.0..=3.6e6).contains(&millis) {
+                            return Err(wrong(trip.span(), why));
+                        }
+                        SpanRange::exactly(sim_core::Span((millis * 1e6).round() as u64))
+                    }
+                    _ => value(trip.clone(), found).unwrap_or_default(),
+                };
                 self.add(from.get_ref(), to.get_ref(), trip);
                 self.names.extend([from, to].map(|name| matrix::plain(name.get_ref())));
             }

@@ -1,7 +1,7 @@
 //! A scenario for another protocol. Of real servers, only the nodes and the faults carry over.
 
 use super::{Count, Scenario};
-use harness::DynProtocol;
+use harness::{Catalogue, DynProtocol};
 use toml::{Table, Value};
 
 /// The keys that mean the same for real servers and for a model.
@@ -20,10 +20,18 @@ const KEPT: [&str; 11] = [
 ];
 const OF_CLIENTS: [&str; 5] = ["count", "think", "interval", "rate", "timeout"];
 /// The faults of real servers that have an equal in a model.
-const EQUALS: [(&str, &str); 2] = [("freeze", "pause"), ("stop", "kill")];
+const EQUALS: [(&str, &str); 3] = [("freeze", "pause"), ("stop", "crash"), ("kill", "crash")];
+/// The options of a user's saga, and those with the same meaning in two-phase commit.
+const OF_STEPS: [(&str, &str); 3] =
+    [("steps", "steps"), ("step-timeout", "give-up"), ("resend", "retry")];
 
 /// Rewrites the text of a scenario for another protocol. None if it has variants, or if its nodes count from zero.
-pub fn with_model(text: &str, scenario: &Scenario, protocol: &dyn DynProtocol) -> Option<String> {
+pub fn with_model(
+    text: &str,
+    scenario: &Scenario,
+    protocol: &dyn DynProtocol,
+    catalogue: Catalogue,
+) -> Option<String> {
     let counts_from_zero = scenario.subjects.iter().any(|subject| subject.protocol == "program");
     if counts_from_zero || !scenario.variants.is_empty() || scenario.variant.is_some() {
         return None;
@@ -44,7 +52,7 @@ pub fn with_model(text: &str, scenario: &Scenario, protocol: &dyn DynProtocol) -
         }
         table.retain(|key, _| KEPT.contains(&key));
     } else {
-        adapt_to_other_model(&mut table, &mut clients, scenario, protocol);
+        adapt_to_other_model(&mut table, &mut clients, scenario, protocol, catalogue);
     }
 
     // Keep the number of clients. Leave out a zero, except for an election, which has work without clients.
@@ -71,9 +79,11 @@ fn adapt_to_other_model(
     clients: &mut Table,
     scenario: &Scenario,
     entry: &dyn DynProtocol,
+    catalogue: Catalogue,
 ) {
     let is_own = |key: &str| scenario.subjects.iter().any(|subject| subject.protocol == key);
-    let options = options_of_form(table, scenario, entry);
+    let mut options = options_of_form(table, scenario, entry);
+    options.extend(same_steps(scenario, catalogue, entry));
     table.retain(|key, _| !is_own(key) && !["protocols", "like", "known-failures"].contains(&key));
     if !options.is_empty() {
         table.entry(entry.name()).or_insert(options.into());
@@ -85,15 +95,43 @@ fn adapt_to_other_model(
     }
 }
 
+/// The steps that the file lists and their time limits, if the model can run them too.
+fn same_steps(scenario: &Scenario, catalogue: Catalogue, model: &dyn DynProtocol) -> Table {
+    let mut same = Table::new();
+    let Some(subject) = scenario.subjects.first() else { return same };
+    let Some(own) = catalogue.get(&subject.protocol) else { return same };
+    let mut options = own.format().defaults();
+    options.extend(own.format().write_options(&subject.options));
+
+    let known = model.format().defaults();
+    let lists_steps = options.get("steps").and_then(|steps| steps.as_array());
+    if lists_steps.is_none_or(Vec::is_empty) || !known.contains_key("steps") {
+        return same;
+    }
+    for (first, second) in OF_STEPS {
+        let value = options.get(first).or(options.get(second));
+        let key = if known.contains_key(first) { first } else { second };
+        same.extend(value.and_then(|value| Some((key.to_owned(), Value::try_from(value).ok()?))));
+    }
+    same
+}
+
 /// Replaces the faults of real servers by their equals in a model.
 fn replace_server_faults(table: &mut Table) {
     let Some(faults) = table.get_mut("faults").and_then(Value::as_array_mut) else { return };
     for fault in faults.iter_mut().filter_map(Value::as_table_mut) {
         fault.remove("grace");
         for (real, equal) in EQUALS {
-            if let Some(nodes) = fault.remove(real) {
-                fault.insert(equal.into(), nodes);
+            let Some(mut nodes) = fault.remove(real) else { continue };
+
+            // A process that ends loses nothing that it has written.
+            if equal == "crash" && (nodes.is_str() || nodes.is_array()) {
+                nodes = Table::from_iter([("nodes".to_owned(), nodes)]).into();
             }
+            if let Some(arguments) = nodes.as_table_mut().filter(|_| equal == "crash") {
+                arguments.insert("disk".into(), "kept".into());
+            }
+            fault.insert(equal.into(), nodes);
         }
     }
 }

@@ -21,6 +21,11 @@ use sim_core::{ScriptedOperation, Span, SpanRange, Time};
 use std::fmt::Write as _;
 use verbs::Speaker;
 
+/// The name of a fault and what it hits, in the words of a protocol: `crash (leader)`.
+pub fn fault_title(what: &super::What, protocol: &dyn harness::DynProtocol) -> String {
+    verbs::Speaker::new(protocol).title(what)
+}
+
 /// Returns the text of a scenario, with these lines as a comment at its top. Reading it gives the same scenario.
 ///
 /// # Errors

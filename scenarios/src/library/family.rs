@@ -56,6 +56,9 @@ delay = { median = "2ms", p99 = "10ms" }
 /// With the default timeout, the clients' wait at a crashed node would be the outage.
 const QUICK_RETRIES: &str = r#"clients = { timeout = "100ms" }"#;
 
+const NEW_DECISIONS: &str = r#"clients = { load = "alone" }"#;
+const NEW_VALUES: &str = r#"clients = { load = "register", gets = 0 }"#;
+
 /// Zab reads through the log, as the other protocols for consensus do, and has Raft's heartbeat.
 const ZAB: &str = r#"zab = { reads = "log", tick = "50ms" }"#;
 
@@ -159,6 +162,23 @@ fn general(protocols: &[&dyn DynProtocol]) -> String {
     let mut table = parsed(GENERAL);
     if protocols.iter().all(|protocol| !protocol.info().loads.is_empty()) {
         table.extend(parsed(QUICK_RETRIES));
+    }
+
+    // Paxos decides each value only once, so the others get the same work: writes of new values.
+    let has = |protocol: &&dyn DynProtocol, load| protocol.info().loads.contains(&load);
+    let decides_once = |protocol: &&dyn DynProtocol| has(protocol, "alone");
+    if protocols.iter().any(decides_once)
+        && protocols.iter().any(|protocol| has(protocol, "register"))
+        && protocols.iter().all(|protocol| decides_once(protocol) || has(protocol, "register"))
+    {
+        let mut variants = Table::new();
+        for protocol in protocols {
+            let mut variant =
+                parsed(if decides_once(protocol) { NEW_DECISIONS } else { NEW_VALUES });
+            variant.insert("protocol".into(), protocol.name().into());
+            variants.insert(protocol.name().into(), variant.into());
+        }
+        table.insert("variants".into(), variants.into());
     }
 
     file("A crash and a partition", &names_of(protocols), table)

@@ -2,9 +2,11 @@
 
 use super::Measures;
 use super::outages::Wait;
+use crate::fault::{Disturbs, FaultKind};
 use crate::outage::{Cause, End, Outage};
 use crate::process::NodeId;
 use crate::time::{Span, Time};
+use std::ops::Range;
 
 /// The groups take quadratic time.
 const MAX_NODES: usize = 128;
@@ -29,12 +31,20 @@ impl Measures {
         } else if self.elections.are_all_in_vain() {
             Cause::NeverHadLeader
         } else if self.elections.has_campaigns() && self.leaders.was_vacant(at) {
-            Cause::NoLeader
+            let first_half = outage.since..at;
+            let attempts = self.course.as_ref().map(|course| &course.attempts);
+            match attempts.is_some_and(|all| !all.iter().any(|time| first_half.contains(time))) {
+                true => Cause::ElectionTimeout,
+                false => Cause::NoLeader,
+            }
         } else if attempts.any(|attempt| !past.reaches(attempt.client, attempt.node)) {
             Cause::DeadNode
         } else {
-            Cause::Unknown
+            self.cause_in_course(outage.since..wait.until, at)
         };
+        if let Some(course) = &self.course {
+            outage.behind = course.kinds_during(&(outage.since..at));
+        }
 
         // The outage ended with a fault if one that was active then has ended before the wait did.
         outage.has_fault = !past.ends.is_empty();
@@ -51,6 +61,32 @@ impl Measures {
             outage.groups = Some(distinct_groups(self.nodes, &|from, to| past.reaches(from, to)));
         }
         outage
+    }
+
+    /// What a wait is due to, if the cluster had a leader that the clients could reach.
+    fn cause_in_course(&self, wait: Range<Time>, middle: Time) -> Cause {
+        let Some(course) = &self.course else { return Cause::Unknown };
+        if course.has_slow_syncs(&wait) {
+            return Cause::SlowSync;
+        }
+
+        // Nodes tolerate the loss of a few messages, so a loss between them is a cause only under a fault.
+        let first_half = wait.start..middle;
+        let kinds = course.kinds_during(&first_half);
+        let mut losses = course.losses.iter().filter(|(at, _)| first_half.contains(at));
+        let disturbs_messages = kinds.iter().any(|kind| kind.disturbs() == Disturbs::Messages);
+        if losses.any(|(_, is_of_client)| *is_of_client || disturbs_messages) {
+            return Cause::LostMessages;
+        }
+
+        // A stream sends a lost message again, so it only arrives late.
+        match &kinds[..] {
+            [FaultKind::Delay | FaultKind::Loss] => Cause::LateMessages,
+            [FaultKind::SlowNode] => Cause::SlowNode,
+            [FaultKind::SlowDisk] => Cause::SlowSync,
+            [FaultKind::FullDisk] => Cause::FullDisk,
+            _ => Cause::Unknown,
+        }
     }
 }
 

@@ -26,6 +26,8 @@ pub(super) struct Outages {
     /// Whether the cluster has had a leader or has answered a write.
     is_established: bool,
     longest: Wait,
+    /// For a comparison: the longest wait that has ended after each change of the faults.
+    by_period: Option<VecMap<Option<Time>, Wait>>,
     /// The first answer after the last fault.
     recovered: Option<(Time, Proof)>,
 }
@@ -205,6 +207,7 @@ impl Outages {
     pub(crate) fn elects(&mut self, faults: &Faults) {
         if !std::mem::replace(&mut self.is_established, true) && faults.first_start.is_none() {
             (self.started, self.longest) = Default::default();
+            self.by_period.iter_mut().for_each(|all| *all = VecMap::new());
         }
     }
 
@@ -237,6 +240,11 @@ impl Outages {
             // Before the first answer, only a fault makes the wait an outage.
             let from = if self.started.is_some() { Some(Time::ZERO) } else { faults.first_start };
             let lasted = from.map_or(Span::ZERO, |from| stopwatch.read(from, at));
+            let known = self.by_period.as_ref().map(|all| all.get(&faults.last_change));
+            if known.is_some_and(|known| lasted > known.map_or(Span::ZERO, |wait| wait.length)) {
+                let wait = Wait { has_ended: true, ..self.wait(&stopwatch, lasted, at) };
+                self.by_period.get_or_insert_default().insert(faults.last_change, wait);
+            }
             if lasted > self.longest.length {
                 self.longest = self.wait(&stopwatch, lasted, at);
             }
@@ -269,6 +277,20 @@ impl Outages {
             .map(|(open, until)| self.wait(open, open.read(Time::ZERO, until), until));
         open.filter(|open| open.length > self.longest.length)
             .or_else(|| Some(Wait { has_ended: true, ..self.longest.clone() }))
+    }
+
+    pub(crate) fn keep_each_period(&mut self) {
+        self.by_period = Some(VecMap::new());
+    }
+
+    /// The longest wait that has ended after each change of the faults, and one that has not ended.
+    pub(crate) fn of_each_period(&self, end: Time, faults: &Faults) -> Vec<Wait> {
+        let Some(ended) = &self.by_period else { return Vec::new() };
+        let mut all = Vec::from_iter(ended.values().cloned());
+        if let Some((open, until)) = self.running(end, faults) {
+            all.push(self.wait(open, open.read(Time::ZERO, until), until));
+        }
+        all
     }
 
     /// With `is_unserved`, the cluster did not serve its clients at the end of the run.

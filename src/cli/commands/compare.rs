@@ -15,7 +15,7 @@ use crate::cli::select::scenario_files::{self, Source};
 use crate::cli::select::variants::{self, Member};
 use crate::{storage, strict};
 use reports::{compared, measures};
-use runner::compare::{Host, compare_showing, guarantees};
+use runner::compare::{Host, add_extra_runs, compare_showing};
 use runner::run::Runner;
 use scenarios::library::{self, LIBRARY};
 use sim_core::compared::{Compared, Contender};
@@ -112,10 +112,10 @@ fn run_contenders(
     compared.reproduce = reproduce;
     add_replays(&mut compared, runners);
 
-    // The guarantees need runs of their own.
+    // The guarantees, the capacity and the loss of a site need runs of their own.
     let progress = Progress::new("guarantees", runners.len() as u64, is_quiet);
     let host = Probes { app, sources, progress: &progress };
-    compared.guarantees = on_cores(args.jobs.count, |_| guarantees(&mut compared, runners, &host))?;
+    on_cores(args.jobs.count, |_| add_extra_runs(&mut compared, runners, &host))?;
     progress.clear();
 
     // `--strict` also asks for each kind of random fault that could occur.

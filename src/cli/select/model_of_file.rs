@@ -11,7 +11,8 @@ pub(crate) fn source(
     protocol: &dyn DynProtocol,
 ) -> Result<Source, Error> {
     let name = format!("{}+{}", file.name, protocol.name());
-    let Some(text) = scenarios::format::with_model(&file.text, &file.scenario, protocol) else {
+    let Some(text) = scenarios::format::with_model(&file.text, &file.scenario, protocol, catalogue)
+    else {
         return Err(format!(
             "{name} works only if the file runs unmodified programs or a built-in protocol, and \
              has no variants; write a second scenario file instead"

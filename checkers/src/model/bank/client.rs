@@ -1,7 +1,7 @@
 //! The client of a bank. It runs one transaction after another, chosen at random by the weights of its load.
 
 use crate::client::{Paced, Sends, Workload};
-use crate::model::bank::{Bank, BankLoad, BankOp, Step};
+use crate::model::bank::{Bank, BankLoad, BankOp, Step, Task};
 use serde::Serialize;
 use sim_core::{Chance, ClientContext, Rng, Span};
 
@@ -46,6 +46,9 @@ impl Workload for BankWorkload {
 
 impl BankWorkload {
     fn draw(&mut self, generation: u32, rng: &mut Rng) -> BankOp {
+        if !self.load.tasks.is_empty() {
+            return self.draw_order(rng);
+        }
         let BankLoad { transfers, audits, lists, accounts, amount, .. } = self.load;
         let [transfers, audits, lists] = [transfers, audits, lists].map(u64::from);
         let drawn = rng.below((transfers + audits + lists).max(1));
@@ -68,6 +71,19 @@ impl BankWorkload {
         }
         let steps = 1 + rng.below(self.load.steps.max(1).into());
         BankOp::Lists((0..steps).map(|_| self.draw_list_step(generation, rng)).collect())
+    }
+
+    /// Draws the refused step as the client of a saga does, so that a seed refuses the same orders in both.
+    fn draw_order(&mut self, rng: &mut Rng) -> BankOp {
+        self.appended += 1;
+        let order = u64::from(self.index) << 32 | self.appended;
+        let refused = self.load.tasks.iter().position(|(_, refusal)| rng.chance(*refusal));
+
+        let mut steps = Vec::new();
+        for (index, (task, _)) in self.load.tasks.iter().enumerate() {
+            steps.push(Step::Task(Task { order, is_refused: refused == Some(index), ..*task }));
+        }
+        BankOp::Lists(steps)
     }
 
     fn draw_list_step(&mut self, generation: u32, rng: &mut Rng) -> Step {

@@ -26,6 +26,11 @@ pub struct BankLoad {
     /// The probability that a transaction uses the first account or list instead of a random one, which creates
     /// contention. That account pays and receives equally often.
     pub hot: Chance,
+    /// The steps that the protocol's options list, each with the probability of its refusal. They replace all other
+    /// operations.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub tasks: Vec<(super::Task, Chance)>,
 }
 
 impl Default for BankLoad {
@@ -39,6 +44,7 @@ impl Default for BankLoad {
             keys: 6,
             steps: 4,
             hot: Chance::NEVER,
+            tasks: Vec::new(),
         }
     }
 }
@@ -47,6 +53,12 @@ impl BankLoad {
     pub(super) fn warnings(&self) -> Vec<SettingWarning> {
         let BankLoad { transfers, audits, lists, accounts, amount, keys, steps, .. } = *self;
         let mut all = SettingWarning::all_ignored(&[
+            (
+                !self.tasks.is_empty(),
+                "clients.load clients.transfers clients.audits clients.lists clients.accounts clients.amount \
+                 clients.keys clients.steps clients.hot",
+                "each request runs the listed `steps`",
+            ),
             (transfers == 0, "clients.amount", "the workload has no transfers"),
             (
                 transfers == 0 && audits == 0 && lists > 0,

@@ -35,12 +35,15 @@ pub enum Item {
     Account(u32),
     /// A list.
     List(u32),
+    /// The row of an order at a service. No other order uses it.
+    #[doc(hidden)]
+    Row { service: u32, order: u64 },
 }
 
 impl Item {
     /// The site of the item, from 0 to `sites` - 1. Neighbouring items are at different sites.
     pub fn site(self, sites: u32) -> u32 {
-        let (Item::Account(number) | Item::List(number)) = self;
+        let (Item::Account(number) | Item::List(number) | Item::Row { service: number, .. }) = self;
         number.saturating_sub(1) % sites.max(1)
     }
 }
@@ -50,6 +53,7 @@ impl fmt::Display for Item {
         match self {
             Item::Account(number) => write!(f, "account {number}"),
             Item::List(number) => write!(f, "list {number}"),
+            Item::Row { service, .. } => write!(f, "its row at service {service}"),
         }
     }
 }
@@ -88,6 +92,21 @@ pub enum Step {
         /// The list.
         key: u32,
     },
+    /// A step that a scenario lists.
+    #[doc(hidden)]
+    Task(Task),
+}
+
+/// A step of an order. The protocol's options say how long it takes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[doc(hidden)]
+pub struct Task {
+    /// Its place in the list, and its service. Both count from 1.
+    pub step: u8,
+    pub service: u8,
+    pub only_reads: bool,
+    pub is_refused: bool,
+    pub order: u64,
 }
 
 impl Step {
@@ -98,12 +117,16 @@ impl Step {
             | Step::Credit { account, .. }
             | Step::Balance { account } => Item::Account(account),
             Step::Append { key, .. } | Step::Read { key } => Item::List(key),
+            Step::Task(Task { service, order, .. }) => Item::Row { service: service.into(), order },
         }
     }
 
     /// Whether it changes this item.
     pub fn writes(&self) -> bool {
-        !matches!(self, Step::Balance { .. } | Step::Read { .. })
+        !matches!(
+            self,
+            Step::Balance { .. } | Step::Read { .. } | Step::Task(Task { only_reads: true, .. })
+        )
     }
 
     /// These steps as an infinitive: `append 7 to list 1, read list 2`. Reads of several items share their verb.
@@ -116,6 +139,7 @@ impl Step {
                 Step::Debit { amount, .. } => format!("take {amount} from {item}"),
                 Step::Credit { amount, .. } => format!("add {amount} to {item}"),
                 Step::Append { value, .. } => format!("append {value} to {item}"),
+                Step::Task(_) => join(group),
                 Step::Balance { .. } | Step::Read { .. } => {
                     let mut items =
                         Vec::from_iter(group.iter().map(|step| step.item().to_string()));
@@ -136,6 +160,7 @@ impl fmt::Display for Step {
             Step::Balance { account } => write!(f, "balance {account}"),
             Step::Append { key, value } => write!(f, "append {key} {value}"),
             Step::Read { key } => write!(f, "read {key}"),
+            Step::Task(task) => write!(f, "run step {}", task.step),
         }
     }
 }
@@ -147,6 +172,9 @@ pub enum Found {
     Balance(u64),
     /// The numbers in a list.
     List(Vec<u64>),
+    /// Whether the service has refused a step of an order.
+    #[doc(hidden)]
+    Task { is_refused: bool },
 }
 
 /// The account does not hold enough money.
@@ -204,6 +232,16 @@ impl BankOp {
         }
     }
 
+    /// Its steps, if they are those that a scenario lists. Only a protocol with the option `steps` gets such an order,
+    /// so it has no variant of its own, which each other protocol would have to match.
+    #[doc(hidden)]
+    pub fn order(&self) -> Option<&[Step]> {
+        match self {
+            BankOp::Lists(steps) if matches!(steps[..], [Step::Task(_), ..]) => Some(steps),
+            _ => None,
+        }
+    }
+
     /// Its steps at each of `sites` sites.
     pub fn parts(&self, sites: u32) -> BTreeMap<u32, Vec<Step>> {
         let mut parts = BTreeMap::<u32, Vec<Step>>::new();
@@ -224,12 +262,13 @@ impl BankOp {
             match found.get(&site).and_then(|found| found.get(*index)) {
                 Some(Found::Balance(balance)) => balances.push(*balance),
                 Some(Found::List(list)) => lists.push(list.clone()),
-                None => {}
+                Some(Found::Task { .. }) | None => {}
             }
             *index += 1;
         }
         match self {
             BankOp::Transfer { .. } => BankReply::Done,
+            BankOp::Lists(_) if self.order().is_some() => BankReply::Done,
             BankOp::Audit { .. } => BankReply::Balances(balances),
             BankOp::Lists(_) => BankReply::Lists(lists),
         }
@@ -306,6 +345,7 @@ impl Bank {
                 Item::List(key) => {
                     excerpt.lists.insert(key, self.list(key).to_vec());
                 }
+                Item::Row { .. } => {}
             }
         }
         excerpt
@@ -333,6 +373,7 @@ impl Bank {
             Step::Append { key, value } => self.lists.entry(key).or_default().push(value),
             Step::Balance { account } => return Ok(Some(Found::Balance(self.balance(account)))),
             Step::Read { key } => return Ok(Some(Found::List(self.list(key).to_vec()))),
+            Step::Task(Task { is_refused, .. }) => return Ok(Some(Found::Task { is_refused })),
         }
         Ok(None)
     }
@@ -352,11 +393,14 @@ impl Service for Bank {
                 Err(Declined) => return BankReply::Declined,
             }
         }
+        if found.contains(&Found::Task { is_refused: true }) {
+            return BankReply::Declined;
+        }
         op.reply(1, &BTreeMap::from_iter([(0, found)]))
     }
 
     fn is_read(op: &BankOp) -> bool {
-        op.steps().iter().all(|step| !step.writes())
+        op.order().is_none() && op.steps().iter().all(|step| !step.writes())
     }
 
     fn is_declined(reply: &BankReply) -> bool {
@@ -388,6 +432,7 @@ impl Service for Bank {
         match op {
             BankOp::Transfer { from, to, amount } => format!("transfer {from} {to} {amount}"),
             BankOp::Audit { accounts } => format!("audit {accounts}"),
+            BankOp::Lists(_) if op.order().is_some() => "order".into(),
             BankOp::Lists(steps) => join(steps),
         }
     }
@@ -398,6 +443,7 @@ impl Service for Bank {
                 format!("move {amount} from account {from} to account {to}")
             }
             BankOp::Audit { accounts } => format!("read all {accounts} accounts"),
+            BankOp::Lists(_) if op.order().is_some() => "run an order".into(),
             BankOp::Lists(steps) => Step::describe_all(steps),
         })
     }
@@ -479,7 +525,7 @@ fn micros(op: &BankOp, reply: Option<&BankReply>) -> Vec<Micro> {
             let seen = list.iter().map(|value| *value as i64).collect();
             Some(Micro::List { key: key.to_string(), seen })
         }
-        Step::Debit { .. } | Step::Credit { .. } | Step::Balance { .. } => None,
+        Step::Debit { .. } | Step::Credit { .. } | Step::Balance { .. } | Step::Task(_) => None,
     };
     steps.iter().filter_map(&mut micro).collect()
 }

@@ -48,7 +48,7 @@ impl Synod<Round> for FastPaxos {
         duel.higher(promised.ballot.max(self.first_ballot()), self.node.id)
     }
 
-    fn majority(&self) -> usize {
+    fn election_quorum(&self) -> usize {
         majority(self.node.nodes as usize)
     }
 

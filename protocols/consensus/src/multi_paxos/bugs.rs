@@ -29,6 +29,9 @@ planted_bugs! {
     QuorumHalf "quorum-half" [PROPOSAL_RULE AGREEMENT LEARNER_CONSISTENCY] [Cut]
         "Half of an even number of acceptors counts as a majority.",
         "Elasticsearch with minimum_master_nodes left at 1";
+    ElectsByMajority "elects-by-majority" [PROPOSAL_RULE AGREEMENT] []
+        "The commit quorum is smaller than a majority, but phase 1 still needs only a majority.",
+        "breaks the intersection that \"Flexible Paxos\" requires (Howard, Malkhi and Spiegelman, 2016)";
 
     ValueFromFirstPromise "value-from-first-promise" [PROPOSAL_RULE AGREEMENT] [Cut Crash]
         "A proposer takes the first value that an acceptor reports, not the value of the highest ballot.",
@@ -143,6 +146,7 @@ impl Bug {
                 }
             }
 
+            Bug::ElectsByMajority if !config.quorums().are_given() => config.commit_quorum = 1,
             Bug::QuorumReadsExecuted => config.reads = Reads::Quorum,
             Bug::ReadWithoutQuorum
             | Bug::MasterLeaseNoWait
@@ -166,9 +170,21 @@ impl Noted {
 }
 
 impl Bugs {
-    /// Number of acceptors that count as a majority.
-    pub(super) fn quorum(self, acceptors: usize) -> usize {
-        majority_or_half(acceptors, self.on(Bug::QuorumHalf))
+    /// Number of acceptors whose promises complete phase 1.
+    pub(super) fn election_quorum(self, config: &Config, acceptors: usize) -> usize {
+        match self.on(Bug::QuorumHalf) || self.on(Bug::ElectsByMajority) {
+            true => majority_or_half(acceptors, self.on(Bug::QuorumHalf)),
+            false => config.quorums().election().size(acceptors),
+        }
+    }
+
+    /// Number of acceptors whose votes choose a value.
+    #[inline]
+    pub(super) fn commit_quorum(self, config: &Config, acceptors: usize) -> usize {
+        match self.on(Bug::QuorumHalf) {
+            true => acceptors.div_ceil(2),
+            false => config.quorums().commit().size(acceptors),
+        }
     }
 
     pub(super) fn demands_more(self, ballot: Ballot, promised: Ballot) -> bool {

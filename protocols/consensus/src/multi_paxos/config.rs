@@ -1,10 +1,12 @@
 //! Multi-Paxos's options in a scenario.
 
 use super::bugs::Bug;
+use crate::places::Places;
+use crate::quorums::Quorums;
 use common::lease;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::{SettingWarning, Span, SpanRange};
+use sim_core::{NodeId, SettingWarning, Settings, Span, SpanRange};
 
 common::with_defaults! {
 /// Multi-Paxos's options.
@@ -45,8 +47,20 @@ pub struct Config {
     pub acceptors: u32 = 0,
     /// If set, another server replaces one of the acceptors at this interval, which tests membership changes.
     pub replace_every: Option<Span> = None,
+    /// Number of acceptors that promise in phase 1, or answer a quorum read. 0: a majority, or the smallest safe number
+    /// if `commit-quorum` is set.
+    pub election_quorum: u32 = 0,
+    /// Number of acceptors that choose a value in phase 2. 0: a majority, or the smallest safe number if `election-
+    /// quorum` is set. If the two quorums need not intersect, nothing is promised.
+    pub commit_quorum: u32 = 0,
+    /// Another `election-timeout` or `heartbeat` for a node or a site: `at.far.election-timeout = "2s..3s"`. Default:
+    /// none.
+    pub at: Places = Places::default(),
     /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
+    /// In the options of one server: the shortest election timeout of all servers.
+    #[serde(skip)]
+    pub shortest_timeout: Option<Span> = None,
 }
 }
 
@@ -80,13 +94,16 @@ pub enum Reads {
 
 impl Config {
     /// The options that a run changes or ignores.
-    pub(super) fn warnings(&self, nodes: u32) -> Vec<SettingWarning> {
+    pub(super) fn warnings(&self, settings: &Settings) -> Vec<SettingWarning> {
+        let nodes = settings.nodes;
         let mut all = SettingWarning::all_ignored(&[
             (self.reads != Reads::Lease, "lease-drift", "`reads` is not `lease`"),
             (self.snapshot_after == 0, "snapshot-chunk", "`snapshot-after` is 0"),
             (self.first_acceptors(nodes) == nodes, "replace-every", "all servers are acceptors"),
         ]);
         all.extend(SettingWarning::lowered("acceptors", self.acceptors, nodes, nodes));
+        all.append(&mut self.quorums().warnings(self.first_acceptors(nodes)));
+        all.append(&mut self.at.warnings(settings));
         if self.back_off > self.election_timeout.to {
             all.push(SettingWarning::changed(
                 "back-off",
@@ -117,12 +134,43 @@ impl Config {
                 "replace-every must be longer than 0s; leave it out for no replacements",
             ),
         ])
+        .or_else(|| self.at.complaint())
+    }
+
+    #[inline]
+    pub(crate) fn quorums(&self) -> Quorums {
+        Quorums { election: self.election_quorum, commit: self.commit_quorum, shares_terms: false }
+    }
+
+    /// The options with which one server runs.
+    pub(super) fn of_server(&self, server: NodeId) -> Config {
+        let own = self.at.of(server);
+        Config {
+            election_timeout: own.election_timeout.unwrap_or(self.election_timeout),
+            heartbeat: own.heartbeat.unwrap_or(self.heartbeat),
+            shortest_timeout: Some(self.at.widest(self.election_timeout).from),
+            ..self.clone()
+        }
+    }
+
+    /// These options with the extreme times of all servers, which bound how long the cluster may need.
+    pub(super) fn slowest(&self) -> Config {
+        let election_timeout = self.at.widest(self.election_timeout);
+        Config {
+            election_timeout,
+            heartbeat: self.at.heartbeats(self.heartbeat).to,
+            ..self.clone()
+        }
+    }
+
+    pub(super) fn shortest_timer(&self) -> Span {
+        self.at.heartbeats(self.heartbeat).from.min(self.at.widest(self.election_timeout).from)
     }
 
     /// The length of a lease. It follows from the time for which acceptors ignore other proposers: the shortest
-    /// election timeout.
+    /// election timeout of any of them.
     pub(super) fn lease(&self) -> Span {
-        lease::length(self.election_timeout.from, self.lease_drift)
+        lease::length(self.shortest_timeout.unwrap_or(self.election_timeout.from), self.lease_drift)
     }
 
     /// Number of acceptors for the first slots, in a cluster of `servers`.

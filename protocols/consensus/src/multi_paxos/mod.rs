@@ -285,7 +285,7 @@ impl<S: Service> MultiPaxos<S> {
 
         MultiPaxos {
             id: ctx.id(),
-            config: Arc::new(config.clone()),
+            config: Arc::new(config.of_server(ctx.id())),
             bugs: Bugs::of(&config.bugs),
 
             // `recover` fills in the acceptor's state from the disk.

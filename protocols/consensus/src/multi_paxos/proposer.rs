@@ -165,7 +165,7 @@ impl<S: Service> MultiPaxos<S> {
     /// Whether a majority of the acceptors of a slot has promised.
     pub(super) fn is_promised(&self, slot: Slot) -> bool {
         let acceptors = self.acceptors_of(slot);
-        let quorum = self.bugs.quorum(acceptors.len());
+        let quorum = self.bugs.election_quorum(&self.config, acceptors.len());
         acceptors.and(self.promises.from).len() >= quorum
     }
 
@@ -180,7 +180,7 @@ impl<S: Service> MultiPaxos<S> {
         let has_reported = |server: &NodeId| bases.get(server).is_none_or(|base| *base < slot);
         let reported: NodeSet = self.promises.from.iter().filter(has_reported).collect();
         let acceptors = self.acceptors_of(slot);
-        acceptors.and(reported).len() >= self.bugs.quorum(acceptors.len())
+        acceptors.and(reported).len() >= self.bugs.election_quorum(&self.config, acceptors.len())
     }
 
     /// The acceptors that have promised to this leader of a ballot.
@@ -349,7 +349,7 @@ impl<S: Service> MultiPaxos<S> {
             }
 
             // Record the chosen value. It is executed once all earlier slots are.
-            if votes >= self.bugs.quorum(all)
+            if votes >= self.bugs.commit_quorum(&self.config, all)
                 && let Some(open) = self.open.remove(&slot)
             {
                 if slot > self.executed + 1 {
@@ -455,7 +455,7 @@ impl<S: Service> MultiPaxos<S> {
         };
         let acceptors = self.acceptors_of(self.executed + 1);
         let answering: NodeSet = acceptors.iter().filter(heard).collect();
-        if !acceptors.has_majority_in(answering) {
+        if !self.config.quorums().commit().is_met(*acceptors, answering) {
             narrate!(ctx, Refusal, "steps down, because no majority has responded in time");
             return self.yield_to(None, ctx);
         }

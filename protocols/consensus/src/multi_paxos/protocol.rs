@@ -31,6 +31,8 @@ impl<S: Model> Protocol for MultiPaxos<S> {
         let needs_no_clock = !matches!(config.reads, Reads::Lease | Reads::Local);
         let drift = has_leases.then_some(config.lease_drift);
 
+        let is_safe = |nodes| config.quorums().intersect(config.first_acceptors(nodes));
+
         Description::<Self>::new()
             .stores_any_key()
             // Most promises hold with any options. The last two depend on the kind of reads.
@@ -40,6 +42,7 @@ impl<S: Model> Protocol for MultiPaxos<S> {
             .promise(CRASH_RECOVERY, &[LIVE_AGAIN, CATCH_UP])
             .promise_if(has_leases, CRASH_RECOVERY, &[LINEARIZABLE_WITH_LEASES, LEASE_DISJOINTNESS])
             .promise_if(needs_no_clock, CRASH_RECOVERY, &[LINEARIZABLE])
+            .promises_only_if(options.cluster_size.is_none_or(is_safe))
             // These checks look at one server: what it must do in a step, and what it must remember after a crash.
             .duties::<super::invariants::duties::Duties>()
             .durable("its promise", |live, restarted| live.promised == restarted.promised)
@@ -88,10 +91,12 @@ impl<S: Model> Protocol for MultiPaxos<S> {
             // The liveness checks need to know when progress is possible, and how long it may take.
             .can_make_progress(can_make_progress)
             .recovery_time(|settings| {
-                settle(config, longest_trip(settings), settings.costs.sync.to).in_tenths()
+                settle(&config.slowest(), longest_trip(settings), settings.costs.sync.to)
+                    .in_tenths()
             })
             .catch_up_time(|settings, slots| {
-                bring_up(config, longest_trip(settings), settings.costs.sync.to, slots).in_tenths()
+                bring_up(&config.slowest(), longest_trip(settings), settings.costs.sync.to, slots)
+                    .in_tenths()
             })
             .timeouts(&[("election-timeout", config.election_timeout.from)])
             .timeouts_in_trips(&[
@@ -100,16 +105,17 @@ impl<S: Model> Protocol for MultiPaxos<S> {
                 ("back-off", 1..=1),
             ])
             .pipeline(config.batch.min(config.window), config.window, "window")
-            .shortest_timer(config.heartbeat.min(config.election_timeout.from))
+            .shortest_timer(config.shortest_timer())
+            .place(|config, settings| config.at.resolve(settings))
             // These check the options, and connect them to the planted bugs.
             .validate(|options| options.complaint())
-            .warnings(|setup| setup.config.warnings(setup.settings.nodes))
+            .warnings(|setup| setup.config.warnings(setup.settings))
             .bugs(|config| &mut config.bugs)
             .unmask(Bug::config)
     }
 }
 
-/// The cluster can make progress if a majority of the acceptors is up. This must hold for the acceptors of the
+/// The cluster can make progress if both quorums of the acceptors are up. This must hold for the acceptors of the
 /// next slot and for the newest ones, as the most advanced server knows them.
 fn can_make_progress<S: Model>(nodes: &Nodes<MultiPaxos<S>>) -> bool {
     let up: NodeSet = nodes.live().map(|(machine, _)| nodes.identity(machine)).collect();
@@ -118,6 +124,6 @@ fn can_make_progress<S: Model>(nodes: &Nodes<MultiPaxos<S>>) -> bool {
         let memberships = server.memberships();
         [memberships.of(server.executed() + 1), memberships.newest().1]
             .into_iter()
-            .all(|acceptors| acceptors.has_majority_in(up))
+            .all(|acceptors| server.config().quorums().are_met(*acceptors, up))
     })
 }

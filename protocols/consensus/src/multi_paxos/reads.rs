@@ -18,7 +18,7 @@ use super::message::Message;
 use super::{MultiPaxos, Role};
 use common::ballot::Ballot;
 use common::lease::Lessee;
-use common::quorum::{agreed, majority};
+use common::quorum::agreed;
 use serde::Serialize;
 use sim_core::{Context, Fact, NodeId, NodeSet, ReadPath, Request, Service, Time, narrate};
 use std::collections::VecDeque;
@@ -138,8 +138,9 @@ impl<S: Service> MultiPaxos<S> {
     #[inline]
     pub(super) fn serve_reads_at_hand(&mut self, ctx: &mut Context<Self>) {
         let executed = self.executed;
+        let quorum = self.config.quorums().election();
         let is_at_hand =
-            |read: &Asked<S>| read.acceptors.has_majority_in(read.answers) && read.slot <= executed;
+            |read: &Asked<S>| quorum.is_met(read.acceptors, read.answers) && read.slot <= executed;
         while let Some(index) = self.reads.asked.iter().position(is_at_hand) {
             let read = self.reads.asked.remove(index);
             let leads = self.role == Role::Leader;
@@ -201,7 +202,7 @@ impl<S: Service> MultiPaxos<S> {
     fn confirm_rounds(&mut self, ctx: &mut Context<Self>) {
         let acceptors = *self.acceptors_of(self.executed + 1);
         let rounds = acceptors.iter().map(|server| self.peers[server.index()].round);
-        let confirmed = agreed(rounds, majority(acceptors.len()));
+        let confirmed = agreed(rounds, self.config.quorums().commit().size(acceptors.len()));
         if confirmed <= self.reads.confirmed {
             return;
         }

@@ -27,6 +27,9 @@ planted_bugs! {
     QuorumHalf "quorum-half" [PROPOSAL_RULE AGREEMENT LEARNER_CONSISTENCY] []
         "Half of an even number of acceptors counts as a majority.",
         "Elasticsearch with minimum_master_nodes left at 1";
+    ElectsByMajority "elects-by-majority" [PROPOSAL_RULE AGREEMENT] []
+        "The commit quorum is smaller than a majority, but phase 1 still needs only a majority.",
+        "breaks the intersection that \"Flexible Paxos\" requires (Howard, Malkhi and Spiegelman, 2016)";
 
     ValueFromFirstPromise "value-from-first-promise" [PROPOSAL_RULE AGREEMENT] []
         "A proposer takes the first value that an acceptor reports, not the value of the highest ballot.",
@@ -63,6 +66,15 @@ planted_bugs! {
          A lower ballot can then replace its vote.",
         "a literal reading of P1a in \"Paxos Made Simple\", if accept requests also go \
          to acceptors that did not promise";
+}
+
+impl Bug {
+    /// Sets the options under which the bug can cause a failure.
+    pub(super) fn config(self, config: &mut super::Config) {
+        if self == Bug::ElectsByMajority && !config.quorums().are_given() {
+            config.commit_quorum = 1;
+        }
+    }
 }
 
 impl Bugs {

@@ -2,6 +2,7 @@
 
 use super::bugs::Bug;
 use super::start::GivenAcceptor;
+use crate::quorums::Quorums;
 use crate::single_decree::pace::Pace;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -28,6 +29,12 @@ pub struct Config {
     pub catch_up: SpanRange,
     /// Maximum number of decisions in one message to a node that is behind.
     pub batch: usize,
+    /// Number of acceptors that promise in phase 1. 0: a majority, or the smallest safe number if `commit-quorum` is
+    /// set.
+    pub election_quorum: u32,
+    /// Number of acceptors that choose a value in phase 2. 0: a majority, or the smallest safe number if `election-
+    /// quorum` is set. If the two quorums need not intersect, nothing is promised.
+    pub commit_quorum: u32,
     /// What each acceptor has on its disk for decision 1: `n1 = { promised = 5, accepted = 3, value = 7 }`.
     pub start: BTreeMap<String, GivenAcceptor>,
     /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
@@ -68,6 +75,8 @@ impl Default for Config {
             learning,
             catch_up,
             batch,
+            election_quorum: 0,
+            commit_quorum: 0,
             start: BTreeMap::new(),
             bugs: Vec::new(),
         }
@@ -78,6 +87,11 @@ impl Config {
     /// Why a cluster cannot run with these options, if it cannot. Unwise values are allowed.
     pub fn complaint(&self) -> Option<String> {
         self.pace().complaint()
+    }
+
+    #[inline]
+    pub(crate) fn quorums(&self) -> Quorums {
+        Quorums { election: self.election_quorum, commit: self.commit_quorum, shares_terms: false }
     }
 
     pub(super) fn pace(&self) -> Pace {

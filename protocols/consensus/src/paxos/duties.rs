@@ -67,7 +67,8 @@ fn receive(from: NodeId, message: &Message, turn: &Turn<'_>) -> Due {
                 && own.duel.ballot == ballot
             {
                 let has_counted = own.promises.contains_key(&from);
-                let lacks_majority = own.promises.len() * 2 <= turn.nodes.len();
+                let lacks_majority = own.promises.len()
+                    < turn.node.config.quorums().election().size(turn.nodes.len());
                 must(
                     "count the promise, and propose at a majority",
                     has_counted && lacks_majority,
@@ -139,7 +140,7 @@ fn count_vote(voter: NodeId, key: Key, ballot: Ballot, turn: &Turn<'_>) -> Due {
     let waits_rightly = learner.tallies(key).iter().any(|tally| {
         tally.ballot == ballot
             && tally.voters.contains(voter)
-            && tally.voters.len() * 2 <= turn.nodes.len()
+            && tally.voters.len() < turn.node.config.quorums().commit().size(turn.nodes.len())
     });
     must(
         "count the vote, and decide at a majority",

@@ -18,6 +18,10 @@ impl Decides for Paxos {
         Some((super::start::KEY, given))
     }
 
+    fn commit_quorum(config: &super::Config, acceptors: usize) -> Option<usize> {
+        Some(config.quorums().commit().size(acceptors))
+    }
+
     fn saying(message: &Message) -> Option<(Key, Saying<Ballot>)> {
         Some(match *message {
             Message::Prepare { key, ballot } => (key, Saying::Begins(ballot)),

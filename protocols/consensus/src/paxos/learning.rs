@@ -1,9 +1,9 @@
 //! Learning chosen values ("Paxos Made Simple", section 2.3).
 
+use super::bugs::Bug;
 use super::config::Learning;
 use super::message::Message;
 use super::{Key, Paxos, Value};
-use crate::single_decree::synod::Synod;
 use common::ballot::Ballot;
 use sim_core::{Context, NodeId, narrate};
 
@@ -22,7 +22,11 @@ impl Paxos {
         }
 
         // Votes are counted for each ballot separately. `bugs.counts` changes nothing unless a bug is planted.
-        let quorum = self.majority();
+        let acceptors = self.node.nodes as usize;
+        let quorum = match self.bugs.on(Bug::QuorumHalf) {
+            true => acceptors.div_ceil(2),
+            false => self.config.quorums().commit().size(acceptors),
+        };
         let bugs = self.bugs;
         let (counted, value, voter) =
             bugs.counts(self.node.learner.tallies(key), ballot, value, from);

@@ -34,8 +34,12 @@ impl Synod<Ballot> for Paxos {
         reused.unwrap_or_else(|| duel.higher(promised, self.node.id))
     }
 
-    fn majority(&self) -> usize {
-        majority_or_half(self.node.nodes as usize, self.bugs.on(Bug::QuorumHalf))
+    fn election_quorum(&self) -> usize {
+        let acceptors = self.node.nodes as usize;
+        match self.bugs.on(Bug::QuorumHalf) || self.bugs.on(Bug::ElectsByMajority) {
+            true => majority_or_half(acceptors, self.bugs.on(Bug::QuorumHalf)),
+            false => self.config.quorums().election().size(acceptors),
+        }
     }
 
     fn deviations(&self) -> Deviations {

@@ -62,7 +62,7 @@ impl Config {
 
             // Refuse a vote in a ballot that no majority has promised, because it cannot have had a proposal.
             let promisers = given.iter().filter(|other| promise_of(other) >= accepted).count();
-            if 2 * promisers <= given.len() {
+            if promisers < self.quorums().election().size(given.len()) {
                 let why = format!(
                     "{node} has accepted ballot {accepted}, but no majority has promised it; raise `promised` of others"
                 );

@@ -9,8 +9,9 @@ use super::members::Membership;
 use super::promises::*;
 use super::session::Sessions;
 use super::{Raft, Role};
+use crate::places::Timing;
 use harness::planted_bugs;
-use sim_core::{Context, Data, NodeSet, Service, Span, Time};
+use sim_core::{Context, Data, NodeSet, Service, Span, SpanRange, Time};
 
 planted_bugs! {
     VoteNotPersisted "vote-not-persisted" [ELECTION_SAFETY MONOTONICITY] [Crash]
@@ -26,6 +27,9 @@ planted_bugs! {
     QuorumHalf "quorum-half" [ELECTION_SAFETY LEADER_COMPLETENESS STATE_MACHINE_SAFETY] [Cut]
         "Half of an even number of servers counts as a majority.",
         "akka-raft #42; Elasticsearch with minimum_master_nodes left at 1";
+    ElectsByMajority "elects-by-majority" [ELECTION_SAFETY LEADER_COMPLETENESS] []
+        "The commit quorum is smaller than a majority, but an election still needs only a majority.",
+        "breaks the intersection that \"Flexible Paxos\" requires (Howard, Malkhi and Spiegelman, 2016)";
     VoteClearedSameTerm "vote-cleared-same-term" [ELECTION_SAFETY MONOTONICITY] [Delay]
         "A server forgets its vote when it becomes a follower in the same term.",
         "redpanda pull request 19";
@@ -112,6 +116,9 @@ planted_bugs! {
     LeaseWallClock "lease-wall-clock" [LINEARIZABLE LEASE_DISJOINTNESS] [ClockJump Cut]
         "Leases are measured with the wall clock instead of the monotonic clock.",
         "nebula #2723; TiKV #964";
+    LeaseByOwnTimeout "lease-by-own-timeout" [LEASE_DISJOINTNESS LINEARIZABLE] [Cut]
+        "A leader bases its lease on its own election timeout, although its voters have a shorter one.",
+        "breaks the rule in section 6.4.1 of Ongaro's thesis";
     LeaseWithoutDrift "lease-without-drift" [LEASE_DISJOINTNESS LINEARIZABLE] [ClockDrift]
         "A leader uses its lease for as long as voters ignore candidates, without a margin for clock drift.",
         "breaks the rule in section 6.4.1 of Ongaro's thesis";
@@ -310,6 +317,18 @@ impl Bug {
             Bug::LearnerCounted => config.learners = Learners::Always,
             Bug::LearnerRefusesVote => config.learners = Learners::No,
 
+            // These bugs need unequal quorums, or unequal timeouts. Transfers let the slow server lead.
+            Bug::ElectsByMajority if !config.quorums().are_given() => config.commit_quorum = 1,
+            Bug::LeaseByOwnTimeout => {
+                config.reads = Reads::Lease;
+                if config.at.0.is_empty() {
+                    let SpanRange { from, to } = config.election_timeout;
+                    let election_timeout = Some(SpanRange { from: from * 4, to: to * 4 });
+                    config.at.0.insert("n1".into(), Timing { election_timeout, heartbeat: None });
+                    config.transfer_every.get_or_insert(Span::millis(700));
+                }
+            }
+
             // Sessions must expire, so there is room for only a few.
             Bug::SessionAutoRecreate => config.sessions = config.sessions.min(2),
             _ => {}
@@ -367,6 +386,7 @@ impl Bugs {
             _ if self.on(Bug::LeaseDriftOfOneClock) => {
                 Span(min.0 - min.0 / 1_000_000 * u64::from(*lease_drift))
             }
+            _ if self.on(Bug::LeaseByOwnTimeout) => common::lease::length(min, *lease_drift),
             _ => config.lease(),
         }
     }

@@ -3,10 +3,12 @@
 use super::bugs::Bug;
 use super::etcd::{Connections, Lessor, Locking};
 use super::start::Start;
+use crate::places::Places;
+use crate::quorums::Quorums;
 use common::lease;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::{NodeSet, SettingWarning, Span, SpanRange};
+use sim_core::{NodeId, NodeSet, SettingWarning, Settings, Span, SpanRange};
 
 common::with_defaults! {
 /// Raft's options.
@@ -60,11 +62,22 @@ pub struct Config {
     /// `joining`: new voters, until they have caught up (Ongaro's thesis, section 4.2.1). `always`: every server that
     /// has no vote.
     pub learners: Learners = Learners::Joining,
+    /// Number of voters that elect a leader. 0: a majority, or the smallest safe number if `commit-quorum` is set.
+    pub election_quorum: u32 = 0,
+    /// Number of voters that commit an entry, or confirm a read. 0: a majority, or the smallest safe number if
+    /// `election-quorum` is set. If the two quorums need not intersect, nothing is promised.
+    pub commit_quorum: u32 = 0,
+    /// Another `election-timeout` or `heartbeat` for a node or a site: `at.far.election-timeout = "2s..3s"`. Default:
+    /// none.
+    pub at: Places = Places::default(),
     /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
     /// Planted bugs in the service that runs on top of Raft, or in the clients of that service. To see those of etcd,
     /// run `splitbrain list bugs --protocol etcd`.
     pub service_bugs: Vec<String> = Vec::new(),
+    /// In the options of one server: the shortest election timeout of all servers.
+    #[serde(skip)]
+    pub shortest_timeout: Option<Span> = None,
     /// The state from which an exercise starts. Only the protocol `raft` accepts it.
     #[serde(skip)]
     pub start: Start = Start::default(),
@@ -165,7 +178,12 @@ pub enum Learners {
 
 impl Config {
     /// The options that a run changes or ignores.
-    pub(super) fn warnings(&self, nodes: u32, changes_members: bool) -> Vec<SettingWarning> {
+    pub(super) fn warnings(
+        &self,
+        settings: &Settings,
+        changes_members: bool,
+    ) -> Vec<SettingWarning> {
+        let nodes = settings.nodes;
         let mut all = SettingWarning::all_ignored(&[
             (self.reads != Reads::Lease, "lease-drift", "`reads` is not `lease`"),
             (self.snapshot_after == 0, "snapshot-chunk", "`snapshot-after` is 0"),
@@ -177,6 +195,12 @@ impl Config {
             ),
         ]);
         all.extend(SettingWarning::lowered("voters", self.voters, nodes, nodes));
+        all.append(&mut self.quorums().warnings(nodes));
+        all.append(&mut self.at.warnings(settings));
+        if changes_members && self.changes != self.safe_changes() {
+            let why = "single changes are safe only with majorities";
+            all.push(SettingWarning::changed("changes", "joint", why));
+        }
         all
     }
 
@@ -200,6 +224,42 @@ impl Config {
                 "transfer-every must be longer than 0s; leave it out for no transfers",
             ),
         ])
+        .or_else(|| self.at.complaint())
+    }
+
+    #[inline]
+    pub(crate) fn quorums(&self) -> Quorums {
+        Quorums { election: self.election_quorum, commit: self.commit_quorum, shares_terms: true }
+    }
+
+    fn safe_changes(&self) -> Changes {
+        if self.quorums().are_given() { Changes::Joint } else { self.changes }
+    }
+
+    /// The options with which one server runs.
+    pub(super) fn of_server(&self, server: NodeId) -> Config {
+        let own = self.at.of(server);
+        Config {
+            election_timeout: own.election_timeout.unwrap_or(self.election_timeout),
+            heartbeat: own.heartbeat.unwrap_or(self.heartbeat),
+            shortest_timeout: Some(self.at.widest(self.election_timeout).from),
+            changes: self.safe_changes(),
+            ..self.clone()
+        }
+    }
+
+    /// These options with the extreme times of all servers, which bound how long the cluster may need.
+    pub(super) fn slowest(&self) -> Config {
+        let election_timeout = self.at.widest(self.election_timeout);
+        Config {
+            election_timeout,
+            heartbeat: self.at.heartbeats(self.heartbeat).to,
+            ..self.clone()
+        }
+    }
+
+    pub(super) fn shortest_timer(&self) -> Span {
+        self.at.heartbeats(self.heartbeat).from.min(self.at.widest(self.election_timeout).from)
     }
 
     /// The servers that vote at the start, in a cluster of `servers`.
@@ -220,8 +280,8 @@ impl Config {
     }
 
     /// The length of a lease. It follows from the time for which voters ignore candidates: the shortest election
-    /// timeout.
+    /// timeout of any of them.
     pub(super) fn lease(&self) -> Span {
-        lease::length(self.election_timeout.from, self.lease_drift)
+        lease::length(self.shortest_timeout.unwrap_or(self.election_timeout.from), self.lease_drift)
     }
 }

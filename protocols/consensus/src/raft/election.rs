@@ -56,7 +56,7 @@ impl<S: Service> Raft<S> {
         self.await_leader(ctx);
 
         // A single voter has no other server to ask.
-        if self.is_quorum(self.votes) {
+        if self.can_elect(self.votes) {
             return self.campaign(Trigger::Timeout, ctx);
         }
 
@@ -93,7 +93,7 @@ impl<S: Service> Raft<S> {
         self.save_term(ctx);
         ctx.claim(Fact::Campaigns { epoch: self.term });
 
-        if self.is_quorum(self.votes) {
+        if self.can_elect(self.votes) {
             // A single voter leads as soon as its own vote is on disk. The message to itself waits for that.
             let term = self.term;
             let granted = true;
@@ -172,7 +172,7 @@ impl<S: Service> Raft<S> {
         }
 
         self.votes.insert(from);
-        if self.is_quorum(self.votes) {
+        if self.can_elect(self.votes) {
             self.campaign(Trigger::Timeout, ctx);
         }
     }
@@ -247,7 +247,7 @@ impl<S: Service> Raft<S> {
             self.votes.len(),
             self.membership().everybody().len()
         );
-        if self.is_quorum(self.votes) {
+        if self.can_elect(self.votes) {
             self.lead(ctx);
         }
     }

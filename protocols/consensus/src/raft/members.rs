@@ -7,7 +7,8 @@ use super::Raft;
 use super::bugs::Bug;
 use super::log::Index;
 use super::replication::Progress;
-use common::quorum::{agreed_beyond, majority_or_half};
+use crate::quorums::Quorum;
+use common::quorum::agreed_beyond;
 use serde::Serialize;
 use sim_core::{NodeSet, Service};
 use smallvec::{SmallVec, smallvec};
@@ -45,10 +46,10 @@ impl Membership {
     pub fn groups(&self) -> impl Iterator<Item = NodeSet> + use<> {
         [self.voters, self.outgoing].into_iter().filter(|group| !group.is_empty())
     }
-    /// Whether these servers are a quorum. During joint consensus, they must include a majority of the old voters and
+    /// Whether these servers are a quorum. During joint consensus, they must include a quorum of the old voters and
     /// one of the new voters (section 6).
-    pub fn has_quorum(&self, who: NodeSet) -> bool {
-        self.groups().all(|group| group.has_majority_in(who))
+    pub(crate) fn has_quorum(&self, quorum: Quorum, who: NodeSet) -> bool {
+        self.groups().all(|group| quorum.is_met(group, who))
     }
 }
 
@@ -129,17 +130,30 @@ impl<S: Service> Raft<S> {
         }
     }
 
-    /// Number of servers that form a majority of a group.
+    /// Number of servers that form a quorum of a group.
     #[inline]
-    fn enough(&self, group: NodeSet) -> usize {
-        majority_or_half(group.len(), self.bugs.on(Bug::QuorumHalf))
+    fn enough(&self, quorum: Quorum, group: NodeSet) -> usize {
+        if self.bugs.on(Bug::QuorumHalf) {
+            group.len().div_ceil(2)
+        } else {
+            quorum.size(group.len())
+        }
     }
 
-    /// Whether these servers can elect, commit or confirm: they must include a majority of each group. Servers
-    /// without a vote do not count.
-    pub(super) fn is_quorum(&self, who: NodeSet) -> bool {
-        let is_enough = |group: NodeSet| group.and(who).len() >= self.enough(group);
+    /// Whether these servers include a quorum of each group. Servers without a vote do not count.
+    fn is_quorum(&self, quorum: Quorum, who: NodeSet) -> bool {
+        let is_enough = |group: NodeSet| group.and(who).len() >= self.enough(quorum, group);
         self.bugs.groups(self.membership()).all(is_enough)
+    }
+
+    pub(super) fn can_elect(&self, who: NodeSet) -> bool {
+        let is_planted = self.bugs.on(Bug::ElectsByMajority);
+        let quorums = if is_planted { Default::default() } else { self.config.quorums() };
+        self.is_quorum(quorums.election(), who)
+    }
+
+    pub(super) fn can_commit(&self, who: NodeSet) -> bool {
+        self.is_quorum(self.config.quorums().commit(), who)
     }
 
     /// Returns the highest number above `known` that a quorum of voters has reached. `reached` reads the number of one
@@ -163,7 +177,7 @@ impl<S: Service> Raft<S> {
                 let counts = number > known && voters.contains(sim_core::NodeId(server as u32));
                 if counts { number } else { 0 }
             });
-            agreed_beyond(known, numbers, self.enough(group))
+            agreed_beyond(known, numbers, self.enough(self.config.quorums().commit(), group))
         };
 
         // During joint consensus, both groups must agree, so the lower number counts. `None` is the lowest.
@@ -196,11 +210,15 @@ mod tests {
 
     #[test]
     fn a_joint_configuration_needs_a_majority_of_either_group() {
+        let majority = crate::quorums::Quorums::default().commit();
         let joint = Membership::joint(set(&[0, 1, 2]), set(&[3, 4, 5]));
-        assert!(joint.has_quorum(set(&[0, 1, 3, 4])));
-        assert!(!joint.has_quorum(set(&[0, 1, 2, 3])), "four of six, but only one new voter");
-        assert!(!joint.has_quorum(set(&[3, 4, 5])));
-        assert!(Membership::of(set(&[0, 1, 2])).has_quorum(set(&[0, 2, 5])));
+        assert!(joint.has_quorum(majority, set(&[0, 1, 3, 4])));
+        assert!(
+            !joint.has_quorum(majority, set(&[0, 1, 2, 3])),
+            "four of six, but only one new voter"
+        );
+        assert!(!joint.has_quorum(majority, set(&[3, 4, 5])));
+        assert!(Membership::of(set(&[0, 1, 2])).has_quorum(majority, set(&[0, 2, 5])));
     }
 
     #[test]

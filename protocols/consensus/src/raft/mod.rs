@@ -283,7 +283,7 @@ impl<S: Service> Raft<S> {
         Raft {
             // The identity and the options never change.
             id: ctx.id(),
-            config: Arc::new(config.clone()),
+            config: Arc::new(config.of_server(ctx.id())),
             bugs: Bugs::of(&config.bugs),
             shown_whole: start::shown_whole(&config.start),
 

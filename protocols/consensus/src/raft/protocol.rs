@@ -38,7 +38,9 @@ impl<S: Model> Protocol for Raft<S> {
     /// Declares what Raft promises with these options, and what a run needs to check it.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
+        let is_safe = options.cluster_size.is_none_or(|nodes| config.quorums().intersect(nodes));
         let description = with_promises(Description::<Self>::new().stores_any_key(), config);
+        let description = description.promises_only_if(is_safe);
         let description = with_conduct(description);
         let description = with_conditions(description, config);
 
@@ -52,15 +54,18 @@ impl<S: Model> Protocol for Raft<S> {
             .can_make_progress(can_make_progress)
             .open_change(open_change)
             .recovery_time(|settings| {
-                settle(config, longest_trip(settings), settings.costs.sync.to).in_tenths()
+                settle(&config.slowest(), longest_trip(settings), settings.costs.sync.to)
+                    .in_tenths()
             })
             .catch_up_time(|settings, slots| {
-                bring_up(config, longest_trip(settings), settings.costs.sync.to, slots).in_tenths()
+                bring_up(&config.slowest(), longest_trip(settings), settings.costs.sync.to, slots)
+                    .in_tenths()
             })
             .timeouts(&[("election-timeout", config.election_timeout.from)])
             .timeouts_in_trips(&[("election-timeout", 3..=6), ("heartbeat", 1..=1)])
             .pipeline(config.batch, config.batch.saturating_mul(config.window.into()), "batch")
-            .shortest_timer(config.heartbeat.min(config.election_timeout.from))
+            .shortest_timer(config.shortest_timer())
+            .place(|config, settings| config.at.resolve(settings))
             // These check the options, and connect them to the planted bugs.
             .validate(|options| {
                 if let Some(why) = unknown_bug::<S>(&options.service_bugs) {
@@ -74,7 +79,7 @@ impl<S: Model> Protocol for Raft<S> {
                 }
                 options.lessor.complaint_about(options.config)
             })
-            .warnings(|setup| setup.config.warnings(setup.settings.nodes, changes_members(setup)))
+            .warnings(|setup| setup.config.warnings(setup.settings, changes_members(setup)))
             .client_policy(|config, policy| {
                 policy.sessions = config.lessor.rules(config);
                 policy.queues_for_lock = config.locking.mutex == Mutex::Queue;
@@ -201,7 +206,7 @@ fn members<S: Model>(nodes: &Nodes<Raft<S>>) -> Option<NodeSet> {
     Some(furthest.members().at(furthest.commit_index()).voters)
 }
 
-/// The cluster can make progress if the live servers are a majority of the members. This must hold for the
+/// The cluster can make progress if the live servers include both quorums of the members. This must hold for the
 /// committed configuration and for the newest one in the log of a live server, because a new leader may use either.
 ///
 /// Without Pre-Vote, a live server with another configuration can also prevent progress. It asks the voters of that
@@ -216,13 +221,15 @@ fn can_make_progress<S: Model>(nodes: &Nodes<Raft<S>>) -> bool {
     let Some(newest) = servers().map(|(_, raft)| raft).max_by_key(position) else {
         return false;
     };
+    let quorums = newest.config().quorums();
     let newest = newest.members().newest().1;
 
     let disrupts = |(server, raft): (NodeId, &Raft<S>)| {
         let own = raft.members().newest().1;
         !raft.config().pre_vote && own.everybody().contains(server) && own != newest
     };
-    members.has_majority_in(up) && newest.has_quorum(up) && !servers().any(disrupts)
+    let mut groups = newest.groups().chain([members]);
+    groups.all(|group| quorums.are_met(group, up)) && !servers().any(disrupts)
 }
 
 /// Describes a membership change that a member has in its log, but that is not finished.

@@ -314,7 +314,7 @@ impl<S: Service> Raft<S> {
     fn fails_quorum_check(&self, heard: NodeSet) -> bool {
         let needs_all = self.bugs.on(Bug::CheckQuorumNeedsAll);
         let misses_a_voter = !self.membership().everybody().without(heard).is_empty();
-        self.config.check_quorum && (!self.is_quorum(heard) || needs_all && misses_a_voter)
+        self.config.check_quorum && (!self.can_commit(heard) || needs_all && misses_a_voter)
     }
 
     /// Counts a heartbeat for each follower. If one has made no progress for too long, its piece of the snapshot is

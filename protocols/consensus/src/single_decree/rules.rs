@@ -73,6 +73,12 @@ pub trait Decides: Process<Service = Decisions> {
         None
     }
 
+    /// The number of votes that choose a value, if the options set it for all ballots.
+    #[doc(hidden)]
+    fn commit_quorum(_config: &Self::Config, _acceptors: usize) -> Option<usize> {
+        None
+    }
+
     /// The meaning of a message and its decision; none if the message has no such meaning.
     fn saying(message: &Self::Message) -> Option<(Key, Saying<Self::Number>)>;
 }
@@ -95,6 +101,7 @@ pub struct Rules<R> {
     forgotten: Key,
     /// Number of starts of each node.
     incarnations: Vec<u32>,
+    commit_quorum: Option<usize>,
     /// A second chosen value that is not reported yet. A step reports one violation, so it can wait for the next.
     conflict: Option<String>,
 }
@@ -104,13 +111,20 @@ const DECISIONS: usize = 1 << 14;
 
 impl<R> Default for Rules<R> {
     fn default() -> Self {
-        Rules { places: BTreeMap::new(), forgotten: 0, incarnations: Vec::new(), conflict: None }
+        Rules {
+            places: BTreeMap::new(),
+            forgotten: 0,
+            incarnations: Vec::new(),
+            commit_quorum: None,
+            conflict: None,
+        }
     }
 }
 
 /// What is known of a decision.
 #[derive(Clone, Debug)]
 struct Place<R> {
+    commit_quorum: Option<usize>,
     asked: SmallVec<[Value; 4]>,
     sent: Vec<Sent<R>>,
     ballots: VecMap<R, Poll>,
@@ -176,6 +190,7 @@ impl<R: Number> Place<R> {
         let asked = SmallVec::new();
         let ballots = VecMap::new();
         Place {
+            commit_quorum: None,
             asked,
             sent: vec![sent; nodes],
             ballots,
@@ -298,7 +313,7 @@ impl<R: Number> Place<R> {
         let undecided = acceptors.filter(can_vote).count();
 
         // A value is a rival if it differs, and its votes make a quorum together with these acceptors.
-        let quorum = low.quorum(self.sent.len());
+        let quorum = self.quorum(low);
         let is_rival = |value: &Value| {
             Some(*value) != high_value && poll.votes_for(*value) + undecided >= quorum
         };
@@ -310,6 +325,10 @@ impl<R: Number> Place<R> {
             None => poll.votes.iter().map(|(value, _)| *value).find(is_rival),
         };
         rival.map(|value| value.to_string())
+    }
+
+    fn quorum(&self, ballot: R) -> usize {
+        self.commit_quorum.unwrap_or_else(|| ballot.quorum(self.sent.len()))
     }
 
     fn on_vote(&mut self, node: NodeId, vote: Vote<R>) -> RuleResult {
@@ -358,12 +377,12 @@ impl<R: Number> Place<R> {
         }
 
         // Count the vote, and stop unless it is new and its value has a quorum.
-        let acceptors = self.sent.len();
+        let quorum = self.quorum(ballot);
         let poll = self.ballots.entry(ballot).or_default();
         poll.voters.insert(node);
         let voters = poll.voters_of(value);
         let is_news = voters.insert(node);
-        if !is_news || voters.len() < ballot.quorum(acceptors) {
+        if !is_news || voters.len() < quorum {
             return;
         }
 
@@ -464,7 +483,8 @@ impl<R: Number> Rules<R> {
             let lowest = self.places.pop_first();
             self.forgotten = lowest.map_or(self.forgotten, |(key, _)| key);
         }
-        (key > self.forgotten).then(|| self.places.entry(key).or_insert_with(|| Place::new(nodes)))
+        let new = || Place { commit_quorum: self.commit_quorum, ..Place::new(nodes) };
+        (key > self.forgotten).then(|| self.places.entry(key).or_insert_with(new))
     }
 }
 
@@ -487,6 +507,7 @@ impl<P: Decides> Invariant<P> for Rules<P::Number> {
         // An exercise may start with promises and votes that are already given.
         if self.incarnations.is_empty() {
             self.incarnations.resize(count, 0);
+            self.commit_quorum = P::commit_quorum(nodes.config(), count);
             if let Some((key, given)) = P::given(nodes.config()) {
                 self.start_from(key, &given)?;
             }

@@ -27,8 +27,8 @@ pub(crate) trait Synod<R: Copy + Ord + Default + Debug>:
     /// A number above all that this node has promised or seen.
     fn next_ballot(&self, promised: R, duel: Duel) -> Ballot;
 
-    /// Number of acceptors that form a majority.
-    fn majority(&self) -> usize;
+    /// Number of acceptors whose promises complete phase 1.
+    fn election_quorum(&self) -> usize;
 
     /// Picks the value for phase 2, after a majority has promised.
     fn begin_phase_two(&mut self, key: Key, ctx: &mut Context<Self>);
@@ -127,7 +127,7 @@ pub(crate) trait Synod<R: Copy + Ord + Default + Debug>:
             (known, vote) => known.or(vote),
         };
 
-        if proposal.promises.len() >= self.majority() {
+        if proposal.promises.len() >= self.election_quorum() {
             self.begin_phase_two(key, ctx);
         }
     }

@@ -75,6 +75,9 @@ planted_bugs! {
         [NO_RETURN_PAST_PIVOT SAGA_ATOMICITY TRUTHFUL_OUTCOMES REVERSE_ORDER UNDO_WHAT_WAS_DONE] [Pause]
         "The log accepts entries from an orchestrator that was replaced.",
         "leader election without fencing tokens (Kleppmann, \"How to do distributed locking\", 2016)";
+    RunningStepForgotten "running-step-forgotten" [SAGA_ATOMICITY] []
+        "When one of several parallel steps is refused, the orchestrator undoes only those that have answered.",
+        "simplesagas #20 discusses this case";
 }
 
 impl Bug {
@@ -113,6 +116,15 @@ impl Bug {
             Bug::RetryAfterPivotAborts | Bug::CompensationFailureIgnored => {
                 config.style = Style::Orchestrated;
                 config.hiccups = often;
+            }
+
+            Bug::RunningStepForgotten => {
+                config.style = Style::Orchestrated;
+                let steps = &mut config.listed.steps;
+                if steps.iter().all(|step| !step.parallel && step.kind.is_none()) && steps.len() > 1
+                {
+                    steps[1].parallel = true;
+                }
             }
 
             // These bugs concern isolation and fail-over.

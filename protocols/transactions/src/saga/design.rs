@@ -1,12 +1,13 @@
 //! The steps that a scenario lists, with the weaknesses of their design.
 
 use super::Config;
-use super::steps::{Kind, Step, Steps};
+use super::steps::{Kind, Step, Steps, point_of_no_return};
 use harness::{Extension, KeyGroup, Keys};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{Chance, Span, SpanRange};
 use std::hash::{Hash, Hasher};
+use std::ops::RangeInclusive;
 use std::sync::{Arc, Mutex, PoisonError};
 
 const MAX_STEPS: usize = 20;
@@ -18,11 +19,14 @@ pub(crate) const EXTENSION: Extension<Config> =
 
 /// The steps that a scenario lists.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Listed {
     /// The steps of your saga, in order. Each is a table such as
     /// `{ name = "book hotel", service = "hotels", refusal = "10%" }`.
-    steps: Vec<OwnStep>,
+    pub(crate) steps: Vec<OwnStep>,
+    /// What the orchestrator does if a step is refused while a `parallel` one still runs. If true, it waits for that
+    /// step before it undoes the saga. If false, it sends the compensation at once, which can overtake its step.
+    pub(crate) waits_for_steps: bool,
 }
 
 common::with_defaults! {
@@ -39,6 +43,9 @@ pub struct OwnStep {
     /// The probability that the service refuses the step, which undoes the saga. Default: `"0%"`.
     #[serde(skip_serializing_if = "is_default")]
     pub refusal: Chance = Chance::NEVER,
+    /// If true, the step runs side by side with the step before it. Default: `false`.
+    #[serde(skip_serializing_if = "is_default")]
+    pub parallel: bool = false,
     /// The kind of step. `compensatable`: it can be undone. `pivot`: after it, the saga must complete. `retriable`:
     /// it is repeated until it succeeds. Default: retriable after the pivot, and otherwise compensatable.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -98,7 +105,10 @@ impl Default for Listed {
             refusal: Chance::percent(10),
             ..OwnStep::default()
         };
-        Listed { steps: ["book hotel", "book car", "book flight"].map(step).into() }
+        Listed {
+            steps: ["book hotel", "book car", "book flight"].map(step).into(),
+            waits_for_steps: true,
+        }
     }
 }
 
@@ -118,12 +128,13 @@ impl Keys<Config> for Listed {
             ));
         }
 
-        let plan = Outline::of(self);
+        let plan = Outline::of(&self.steps);
         let mut previous = Kind::Compensatable;
         for (index, (step, Step { kind, .. })) in self.steps.iter().zip(&plan.steps).enumerate() {
             let number = index as u32 + 1;
             let is_name_taken = plan.named(&step.name) != Some(number);
-            if let Some(mistake) = step_mistake(step, is_name_taken, *kind, previous) {
+            let mistake = step_mistake(step, is_name_taken, *kind, previous);
+            if let Some(mistake) = mistake.or_else(|| plan.parallel_mistake(number)) {
                 return Some(format!("in `steps`, step {number} ({:?}) {mistake}", step.name));
             }
             previous = *kind;
@@ -173,7 +184,7 @@ pub(crate) struct Outline {
 }
 
 impl Outline {
-    fn of(Listed { steps: listed }: &Listed) -> Outline {
+    pub(crate) fn of(listed: &[OwnStep]) -> Outline {
         let mut steps = Steps::new();
         let mut services = Vec::new();
         for step in listed {
@@ -194,7 +205,52 @@ impl Outline {
                 kind,
             });
         }
-        Outline { listed: listed.clone(), steps, services }
+        Outline { listed: listed.to_vec(), steps, services }
+    }
+
+    /// The steps that run side by side with this one, including itself. They are counted from 1.
+    pub(crate) fn group(&self, step: u32) -> RangeInclusive<u32> {
+        let is_parallel =
+            |step: u32| self.listed.get(step as usize - 1).is_some_and(|own| own.parallel);
+        let (mut first, mut last) = (step, step);
+        while first > 1 && is_parallel(first) {
+            first -= 1;
+        }
+        while is_parallel(last + 1) {
+            last += 1;
+        }
+        first..=last
+    }
+
+    /// Why a step cannot run beside the one before it. The point of no return must be a single step.
+    fn parallel_mistake(&self, step: u32) -> Option<String> {
+        if !self.listed[step as usize - 1].parallel {
+            return None;
+        }
+        if step == 1 {
+            return Some(
+                "has no step before it; write `parallel = true` at the second of two steps".into(),
+            );
+        }
+        let can_be_undone = self.steps[step as usize - 1].kind == Kind::Compensatable;
+        let follows_pivot = step - 1 > point_of_no_return(&self.steps);
+        (!can_be_undone && !follows_pivot).then(|| {
+            "or the step before it is the point of no return, which must run alone; remove `parallel`".into()
+        })
+    }
+
+    /// What a request costs and risks, whichever protocol runs the steps.
+    pub(crate) fn work(&self) -> String {
+        let describe = |(own, step): (&OwnStep, &Step)| {
+            let beside = if own.parallel { " in parallel" } else { "" };
+            format!(
+                "{} at service {}{beside}, {} refused",
+                own.duration,
+                step.service + 1,
+                own.refusal
+            )
+        };
+        Vec::from_iter(self.listed.iter().zip(&self.steps).map(describe)).join("; ")
     }
 
     /// The number of a step, from 1.
@@ -236,13 +292,19 @@ impl Hash for Design {
 
 impl Design {
     pub(crate) fn of(config: &Config) -> Design {
-        Design(Some(Arc::new(Outline::of(&config.listed))))
+        Design(Some(Arc::new(Outline::of(&config.listed.steps))))
     }
 
     /// Counted from 1.
     #[inline]
     pub(crate) fn step(&self, step: u32) -> Option<&OwnStep> {
         self.0.as_ref()?.listed.get(step.checked_sub(1)? as usize)
+    }
+
+    /// The steps that run side by side with this one, including itself.
+    #[inline]
+    pub(crate) fn group(&self, step: u32) -> RangeInclusive<u32> {
+        self.0.as_ref().map_or(step..=step, |plan| plan.group(step))
     }
 
     /// Whether a step leaves nothing to undo.

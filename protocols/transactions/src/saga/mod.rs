@@ -53,6 +53,7 @@ mod orchestrator;
 mod orders;
 mod outbox;
 pub(crate) mod own;
+mod parallel;
 mod promises;
 mod protocol;
 mod questions;

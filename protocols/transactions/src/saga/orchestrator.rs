@@ -1,4 +1,5 @@
-//! Orchestration: one node calls the services, one step after another, and keeps a log of each saga.
+//! Orchestration: one node calls the services, one step after another, and keeps a log of each saga. A user's
+//! saga can also have steps that run side by side (`parallel.rs`).
 //!
 //! The log alone determines the next request. After a crash, or at another orchestrator, a saga therefore
 //! continues where it stopped: the current step is requested again with the same idempotency key. A
@@ -13,11 +14,13 @@
 use super::bugs::{Bug, Bugs};
 use super::choreography::reply_of;
 use super::message::{Message, Order, SagaId, Verdict};
+use super::parallel::StepSet;
 use super::record::{Cause, Entry, Record, SagaEnding};
 use super::steps::{Sagas, Steps, Why, point_of_no_return};
 use super::{Saga, Timer, number, words};
 use serde::Serialize;
 use sim_core::{Context, Fact, Request, Time, VecSet, narrate};
+use smallvec::{SmallVec, smallvec};
 use std::collections::BTreeMap;
 
 /// The stage of a saga.
@@ -41,7 +44,10 @@ pub(super) struct Progress<S: Sagas> {
     pub entries: u32,
     pub stage: Stage,
     /// The step that was not done, if there is one.
-    cause: Option<Cause>,
+    pub cause: Option<Cause>,
+    /// Of several steps that run side by side: those without an answer, and those that need no compensation.
+    pub running: StepSet,
+    pub left_out: StepSet,
     /// Whether its semantic locks are released.
     freed: bool,
     /// When it reached its stage, and when the current request was last sent.
@@ -79,11 +85,22 @@ impl<S: Sagas> Progress<S> {
             entries: 0,
             stage: Stage::New,
             cause: None,
+            running: StepSet::default(),
+            left_out: StepSet::default(),
             freed: false,
             since: now,
             asked: now,
             attempts: 0,
             pending: None,
+        }
+    }
+
+    /// The steps whose answers it awaits in the stage of this step.
+    fn awaited(&self, first: u32) -> SmallVec<[u32; 4]> {
+        if !S::IS_LISTED || self.running.is_empty() {
+            smallvec![first]
+        } else {
+            self.running.iter().collect()
         }
     }
 
@@ -205,7 +222,13 @@ impl<S: Sagas> Saga<S> {
 
     /// Continues a saga after an entry is in the log.
     pub(super) fn on_logged(&mut self, saga: SagaId, entry: &Entry<S>, ctx: &mut Context<Self>) {
+        let before = self.stage_in_group(saga);
         self.take(saga, entry, ctx.now());
+
+        // The other steps of the group have their requests already.
+        if before.is_some() && self.stage_in_group(saga) == before {
+            return;
+        }
         match entry {
             Entry::Started { .. } => ctx.claim(Fact::Begins { transaction: number(saga) }),
             Entry::Ended { outcome } => self.claim_outcome(saga, *outcome, ctx),
@@ -229,15 +252,36 @@ impl<S: Sagas> Saga<S> {
         // A log starts with the start of its saga.
         let Some(progress) = orchestrator.sagas.get_mut(&saga) else { return };
 
-        progress.take(entry, |op| UndoOrder::of(&S::steps(op, self.layout.services), &self.bugs));
+        let before = progress.stage;
+        if S::IS_LISTED && matches!(before, Stage::Doing(_)) && !progress.running.is_empty() {
+            progress.take_in_group(
+                entry,
+                &self.design,
+                self.config.listed.waits_for_steps,
+                self.bugs,
+            );
+            if progress.stage == before {
+                return;
+            }
+        } else {
+            progress
+                .take(entry, |op| UndoOrder::of(&S::steps(op, self.layout.services), &self.bugs));
+        }
         (progress.since, progress.asked, progress.attempts) = (now, now, 0);
+        if S::IS_LISTED {
+            progress.enter_group(&self.design);
+        }
 
         // A step that only reads is passed over, unless it may still be on its way and must be barred.
         while S::IS_LISTED
             && let Stage::Undoing(step) = progress.stage
-            && self.design.only_reads(step)
-            && !matches!(entry, Entry::Aborting { .. })
         {
+            let may_be_on_its_way = progress.running.contains(step)
+                || progress.running.is_empty() && matches!(entry, Entry::Aborting { .. });
+            let is_needless = self.design.only_reads(step) && !may_be_on_its_way;
+            if !is_needless && !progress.left_out.contains(step) {
+                break;
+            }
             progress.stage = Stage::Undoing(step - 1);
         }
 
@@ -275,9 +319,11 @@ impl<S: Sagas> Saga<S> {
             Stage::Doing(step) if step as usize > steps.len() => {
                 self.log(saga, Entry::Ended { outcome: SagaEnding::Completed }, ctx);
             }
-            Stage::Doing(step) => {
-                narrate!(ctx, Routine, "requests {}", words::step(saga, step));
-                ctx.send(self.layout.owner(&steps, step), Message::Command(order(step)));
+            Stage::Doing(first) => {
+                for step in progress.awaited(first) {
+                    narrate!(ctx, Routine, "requests {}", words::step(saga, step));
+                    ctx.send(self.layout.owner(&steps, step), Message::Command(order(step)));
+                }
             }
 
             // Backward: request the next compensation, or log the end after that of the first step.
@@ -301,11 +347,16 @@ impl<S: Sagas> Saga<S> {
         }
     }
 
-    /// The stage of a saga, unless it waits for the store.
-    fn stage(&self, saga: SagaId) -> Option<Stage> {
+    /// The state of a saga, unless it waits for the store.
+    fn progress(&self, saga: SagaId) -> Option<&Progress<S>> {
         let orchestrator = self.orchestrator.as_ref().filter(|o| o.is_active)?;
-        let progress = orchestrator.sagas.get(&saga)?;
-        progress.pending.is_none().then_some(progress.stage)
+        orchestrator.sagas.get(&saga).filter(|progress| progress.pending.is_none())
+    }
+
+    /// The stage of a saga that has several steps without an answer, or had them.
+    fn stage_in_group(&self, saga: SagaId) -> Option<Stage> {
+        let progress = self.orchestrator.as_ref().filter(|_| S::IS_LISTED)?.sagas.get(&saga)?;
+        (!progress.running.is_empty()).then_some(progress.stage)
     }
 
     /// Handles a service's answer to a command.
@@ -316,7 +367,9 @@ impl<S: Sagas> Saga<S> {
         verdict: Verdict,
         ctx: &mut Context<Self>,
     ) {
-        if self.stage(saga) != Some(Stage::Doing(step)) {
+        let Some(progress) = self.progress(saga) else { return };
+        if !matches!(progress.stage, Stage::Doing(first) if progress.awaited(first).contains(&step))
+        {
             return;
         }
         match verdict {
@@ -337,7 +390,7 @@ impl<S: Sagas> Saga<S> {
         verdict: Verdict,
         ctx: &mut Context<Self>,
     ) {
-        if self.stage(saga) != Some(Stage::Undoing(step)) {
+        if self.progress(saga).is_none_or(|progress| progress.stage != Stage::Undoing(step)) {
             return;
         }
         match verdict {
@@ -384,7 +437,14 @@ impl<S: Sagas> Saga<S> {
         let pivot = point_of_no_return(&S::steps(&progress.op, self.layout.services));
         let is_overdue = now.since(progress.since) >= timeout;
         let is_exhausted = |step| self.design.is_exhausted(step, progress.attempts);
-        match progress.stage {
+        let mut stage = progress.stage;
+        if let Stage::Doing(first) = stage {
+            let awaited = progress.awaited(first);
+            stage = Stage::Doing(
+                *awaited.iter().find(|step| is_exhausted(**step)).unwrap_or(&awaited[0]),
+            );
+        }
+        match stage {
             Stage::Doing(step) if step <= pivot && (is_overdue || is_exhausted(step)) => {
                 let why = if is_overdue { "it has taken too long" } else { "no attempt is left" };
                 narrate!(ctx, Refusal, "gives up {}, because {why}", words::step(saga, step));

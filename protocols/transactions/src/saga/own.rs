@@ -123,8 +123,8 @@ impl Sagas for Effects {
     fn inform_clients(config: &Config, load: &mut Load) {
         load.design = Design::of(config);
     }
-    fn shows(_: Bug) -> bool {
-        false
+    fn shows(bug: Bug) -> bool {
+        bug == Bug::RunningStepForgotten
     }
     fn allows(&self, op: &Start, step: u32) -> bool {
         op.design.0.as_ref().zip(op.refused.as_ref()).and_then(|(plan, name)| plan.named(name))
@@ -329,6 +329,9 @@ fn claim_untested(config: &Config, plan: &Outline, outcome: &mut Outcome) {
 
     if holds && plan.listed.iter().any(|step| !step.idempotent) {
         open(Source::Evidence, "idempotent = false", "no step was repeated", "add `network.loss`");
+    }
+    if !config.listed.waits_for_steps && plan.listed.iter().all(|step| !step.parallel) {
+        open(Source::Setting, "waits-for-steps", "no step is `parallel`", "remove it");
     }
     if config.style == Style::Orchestrated && plan.listed.iter().any(|step| !step.outbox) {
         open(

@@ -37,7 +37,8 @@ impl<S: Sagas> Protocol for Saga<S> {
         let base = Description::<Self>::new();
         let base = if S::IS_LISTED { base } else { base.duties::<Duties>() };
 
-        base.checks_operations(move |text| super::own::validate_operation(&design, text))
+        base.work(design.0.as_ref().map(|plan| plan.work()))
+            .checks_operations(move |text| super::own::validate_operation(&design, text))
             .only_if(!is_weak, &invariants::OF_SOUND_DESIGNS)
             // The promises hold under crashes and restarts.
             .promise(CRASH_RECOVERY, &[SAGA_ATOMICITY, STEPS_ONCE, UNDO_WHAT_WAS_DONE])
@@ -83,6 +84,11 @@ impl<S: Sagas> Protocol for Saga<S> {
                 if S::IS_LISTED && options.locks != Locks::None {
                     let why =
                         "`locks` needs shared data, which the steps in `steps` do not have; remove it";
+                    return Some(why.into());
+                }
+                let has_parallel = options.listed.steps.iter().any(|step| step.parallel);
+                if has_parallel && options.style == Style::Choreographed {
+                    let why = "`parallel` steps need an orchestrator; write style = \"orchestrated\"";
                     return Some(why.into());
                 }
                 options.complaint()

@@ -78,8 +78,8 @@ pub trait Sagas: Model {
 
     /// Whether a planted bug can cause a failure in its sagas. Some bugs need certain numbers or kinds of
     /// steps.
-    fn shows(_bug: Bug) -> bool {
-        true
+    fn shows(bug: Bug) -> bool {
+        bug != Bug::RunningStepForgotten
     }
 
     /// Whether the current data allows a step, counted from 1. Changes nothing.

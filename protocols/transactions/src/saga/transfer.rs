@@ -23,6 +23,7 @@ fn name(item: Item) -> u64 {
     match item {
         Item::Account(number) => u64::from(number),
         Item::List(number) => 1 << 32 | u64::from(number),
+        Item::Row { order, .. } => order,
     }
 }
 
@@ -46,11 +47,14 @@ impl Sagas for Bank {
     }
 
     /// A transfer has no step after the pivot, and its second step is never refused, so these bugs have no
-    /// effect.
+    /// effect. Nor has it parallel steps.
     fn shows(bug: Bug) -> bool {
         !matches!(
             bug,
-            Bug::CompensateForwardOrder | Bug::RetryAfterPivotAborts | Bug::OutboxParallelRelay
+            Bug::CompensateForwardOrder
+                | Bug::RetryAfterPivotAborts
+                | Bug::OutboxParallelRelay
+                | Bug::RunningStepForgotten
         )
     }
 
@@ -85,6 +89,7 @@ impl Sagas for Bank {
         let found = part.iter().map(|step| match step.item() {
             Item::Account(account) => vec![self.balance(account)],
             Item::List(key) => self.list(key).to_vec(),
+            Item::Row { .. } => Vec::new(),
         });
         match op {
             BankOp::Lists(_) => BankReply::Lists(found.collect()),

@@ -1,6 +1,8 @@
 //! The options that a scenario can set.
 
 use super::bugs::Bug;
+use crate::saga::design::{Listed, OwnStep};
+use harness::Keys;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::Span;
@@ -40,6 +42,9 @@ pub struct Config {
     /// Maximum number of client sessions that a node keeps to detect retried requests. If there are more, the least
     /// recently used session expires.
     pub sessions: u32 = 1_000,
+    /// The steps that each request runs instead of a transaction of the bank, written as for `own-saga`. `give-up` then
+    /// limits each step. Keys about retries and compensations have no effect. Default: none.
+    pub steps: Vec<OwnStep> = Vec::new(),
     /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
 }
@@ -86,5 +91,9 @@ impl Config {
             (self.checkpoint == 0, "checkpoint must be at least 1"),
             (self.sessions == 0, "sessions must be at least 1"),
         ])
+        .or_else(|| {
+            let listed = Listed { steps: self.steps.clone(), ..Listed::default() };
+            listed.complaint().filter(|_| !self.steps.is_empty())
+        })
     }
 }

@@ -155,7 +155,8 @@ impl Coordinator {
         let tx = Tx::new(self.life, self.last);
 
         // The participants are the nodes after the coordinator.
-        let parts = request.op.parts(ctx.nodes() - 1);
+        let is_order = request.op.order().is_some();
+        let parts = if is_order { Default::default() } else { request.op.parts(ctx.nodes() - 1) };
         let sites = parts.into_iter().map(|(site, steps)| {
             (NodeId(site + 1), Site { steps, stage: Stage::Asked, found: Vec::new() })
         });
@@ -171,13 +172,16 @@ impl Coordinator {
             yes_messages: 0,
         };
 
+        self.open.insert(tx, open);
+        if is_order {
+            self.hand_out(tx, ctx);
+        }
         narrate!(
             ctx,
             Routine,
             "starts transaction {tx:?} at {}",
-            NodeSet::from_iter(open.sites.keys().copied()).in_words()
+            NodeSet::from_iter(self.open[&tx].sites.keys().copied()).in_words()
         );
-        self.open.insert(tx, open);
         ctx.claim(Fact::Begins { transaction: tx.0 });
         self.ask(tx, ctx);
     }
@@ -272,6 +276,16 @@ impl Coordinator {
 
         let Some(site) = open.sites.get_mut(&from) else { return };
         match site.stage {
+            // This answer is about earlier steps of an order.
+            Stage::Asked
+                if matches!(found, [Found::Task { .. }, ..]) && found.len() < site.steps.len() =>
+            {
+                return;
+            }
+            Stage::Asked if found.contains(&Found::Task { is_refused: true }) => {
+                narrate!(ctx, Refusal, "gives up, because {from} has refused its step");
+                return self.roll_back(tx, BankReply::Declined, ctx);
+            }
             Stage::Asked => {
                 site.stage = Stage::Worked { life };
                 site.found = found.to_vec();
@@ -286,7 +300,7 @@ impl Coordinator {
         }
 
         if open.phase == Phase::Working && open.all(|site| site.stage != Stage::Asked) {
-            self.prepare(tx, ctx);
+            if self.hand_out(tx, ctx) { self.ask(tx, ctx) } else { self.prepare(tx, ctx) }
         }
     }
 

@@ -148,7 +148,7 @@ impl Message {
     /// Approximate size in bytes: a header and the content.
     pub fn size(&self) -> u32 {
         let found = |found: &Found| match found {
-            Found::Balance(_) => 8,
+            Found::Balance(_) | Found::Task { .. } => 8,
             Found::List(list) => 8 * list.len() as u32,
         };
         32 + match self {
@@ -176,6 +176,13 @@ pub enum Write {
         key: u32,
         /// The new values.
         values: Vec<u64>,
+    },
+    /// The row of an order at a service.
+    Row {
+        /// The service.
+        service: u32,
+        /// The order.
+        order: u64,
     },
 }
 

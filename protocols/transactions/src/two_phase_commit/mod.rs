@@ -49,7 +49,8 @@
 //!
 //! **Reading order.** Start with `message.rs`. Then follow a transaction through `coordinator.rs` (the work and phase
 //! one), `participant.rs` and `decision.rs` (phase two). `termination.rs` and `recovery.rs` handle failures, and
-//! `locks.rs` isolates transactions. The folder `invariants` has the checks that run after each step.
+//! `locks.rs` isolates transactions. `orders.rs` runs the steps of a user's saga. The folder `invariants` has the
+//! checks that run after each step.
 
 mod bugs;
 pub mod config;
@@ -59,6 +60,7 @@ mod decision;
 pub mod invariants;
 pub(crate) mod locks;
 pub(crate) mod message;
+mod orders;
 pub(crate) mod participant;
 mod promises;
 mod protocol;
@@ -108,6 +110,8 @@ pub enum Timer {
     Idle,
     /// Participant: the decision has not arrived.
     Doubt,
+    /// Participant: the steps of an order are done.
+    Work,
 }
 
 /// The options and the planted bugs, shared by all parts of a node.

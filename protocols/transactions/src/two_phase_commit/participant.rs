@@ -16,6 +16,8 @@ use std::collections::BTreeMap;
 pub(super) enum Stage {
     /// It waits for locks.
     Waiting,
+    /// It runs steps of an order, which take time.
+    Working,
     /// The work is done in a workspace, and can still be discarded.
     Worked { found: Vec<Found>, writes: Vec<Write>, declined: bool },
     /// The participant has voted yes and is in doubt.
@@ -26,6 +28,8 @@ pub(super) enum Stage {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub(super) struct Branch {
     pub steps: Vec<Step>,
+    /// How many of them are done. The steps of an order arrive one after another.
+    pub done: usize,
     pub stage: Stage,
     /// When its current time limit ends.
     pub due: Time,
@@ -40,6 +44,7 @@ impl Branch {
     fn timer(&self) -> Timer {
         match self.stage {
             Stage::Waiting => Timer::Lock,
+            Stage::Working => Timer::Work,
             Stage::Worked { .. } => Timer::Idle,
             Stage::Prepared { .. } => Timer::Doubt,
         }
@@ -73,14 +78,14 @@ pub struct Participant {
     pub(super) over: BTreeMap<Tx, Over>,
     /// Number of records in the log.
     pub(super) logged: u32,
-    alarms: [Alarm; 3],
+    alarms: [Alarm; 4],
 }
 
 /// Number of transactions that are remembered after they have also ended at the coordinator. Another
 /// participant that is in doubt and cut off from the coordinator may still ask about them.
 const REMEMBERED: usize = 256;
 
-const TIMERS: [Timer; 3] = [Timer::Lock, Timer::Idle, Timer::Doubt];
+const TIMERS: [Timer; 4] = [Timer::Lock, Timer::Idle, Timer::Doubt, Timer::Work];
 
 impl Participant {
     pub(super) fn new(options: Options, life: u32) -> Participant {
@@ -93,7 +98,7 @@ impl Participant {
             locks: Locks::default(),
             over: BTreeMap::new(),
             logged: 0,
-            alarms: [Alarm::default(); 3],
+            alarms: [Alarm::default(); 4],
         }
     }
 
@@ -129,6 +134,7 @@ impl Participant {
             match timer {
                 // A participant in doubt may only ask. Before its yes vote, it may abort.
                 Timer::Doubt => self.inquire(tx, ctx),
+                Timer::Work => self.work(tx, ctx),
                 _ => {
                     narrate!(ctx, Refusal, "gives up, which it may do because it has not voted");
                     self.give_up(tx, ctx);
@@ -180,6 +186,7 @@ impl Participant {
 
         // The coordinator repeats its request until it has an answer, so the work may already be known.
         match (self.branches.get(&tx), self.over.get(&tx)) {
+            (Some(Branch { stage: Stage::Worked { .. }, done, .. }), _) if steps.len() > *done => {}
             (Some(_), _) => return self.send_done(tx, ctx),
             (None, Some(Over::Refused)) => {
                 return ctx.send(COORDINATOR, Message::Failed { tx });
@@ -189,7 +196,8 @@ impl Participant {
         }
 
         let due = ctx.now() + self.options.config.lock_wait;
-        let branch = Branch { steps: steps.to_vec(), stage: Stage::Waiting, due };
+        let done = self.branches.get(&tx).map_or(0, |branch| branch.done);
+        let branch = Branch { steps: steps.to_vec(), done, stage: Stage::Waiting, due };
         self.branches.insert(tx, branch);
 
         // The work runs as soon as the transaction has all its locks.
@@ -212,7 +220,12 @@ impl Participant {
                 changed |= verdict != Verdict::Waits;
                 match verdict {
                     Verdict::Waits => {}
-                    Verdict::Granted => self.work(tx, ctx),
+                    Verdict::Granted => {
+                        ctx.claim(Fact::Acquires { transaction: tx.0 });
+                        if !self.begin_tasks(tx, ctx) {
+                            self.work(tx, ctx);
+                        }
+                    }
                     Verdict::Dies => {
                         narrate!(
                             ctx,
@@ -241,7 +254,6 @@ impl Participant {
     /// Runs the work in a workspace. If an account holds too little money, the participant reports this only
     /// with its vote, like a constraint that is checked at the end.
     fn work(&mut self, tx: Tx, ctx: &mut Ctx) {
-        ctx.claim(Fact::Acquires { transaction: tx.0 });
         let Some(branch) = self.branches.get(&tx) else { return };
         narrate!(ctx, Routine, "does its part of {tx:?} ({})", Step::describe_all(&branch.steps));
 
@@ -262,8 +274,9 @@ impl Participant {
         let changed = branch.steps.iter().filter(|step| step.writes()).map(Step::item);
         let writes = writes(changed.collect(), &before, &space);
         let only_reads = writes.is_empty();
-        let due = ctx.now() + self.options.config.idle;
+        let due = ctx.now() + self.options.config.patience();
         if let Some(branch) = self.branches.get_mut(&tx) {
+            branch.done = branch.steps.len();
             branch.stage = Stage::Worked { found, writes, declined };
             branch.due = due;
         }
@@ -484,6 +497,7 @@ impl Participant {
     pub(super) fn state_summary(&self) -> String {
         let branches = self.branches.iter().map(|(tx, branch)| match &branch.stage {
             Stage::Waiting => format!("{tx:?} waits for locks"),
+            Stage::Working => format!("{tx:?} works"),
             Stage::Worked { writes, .. } => format!("{tx:?} has done {}", show::writes(writes)),
             Stage::Prepared { writes, .. } => {
                 format!("{tx:?} is in doubt: {}", show::writes(writes))
@@ -506,6 +520,7 @@ fn writes(changed: Vec<Item>, before: &Bank, after: &Bank) -> Vec<Write> {
             let known = before.list(key).len();
             Write::Append { key, values: after.list(key)[known..].to_vec() }
         }
+        Item::Row { service, order } => Write::Row { service, order },
     };
     items.iter().map(write).collect()
 }
@@ -521,6 +536,8 @@ pub(super) fn apply(bank: &mut Bank, writes: &[Write]) {
                     let _ = bank.run(&Step::Append { key: *key, value: *value });
                 });
             }
+            // No request reads the row of an order, so its log record is all that it needs.
+            Write::Row { .. } => {}
         }
     }
 }
@@ -530,6 +547,7 @@ pub(super) fn locked_by(writes: &[Write]) -> BTreeMap<Item, Mode> {
     let item = |write: &Write| match write {
         Write::Balance { account, .. } => Item::Account(*account),
         Write::Append { key, .. } => Item::List(*key),
+        Write::Row { service, order } => Item::Row { service: *service, order: *order },
     };
     writes.iter().map(|write| (item(write), Mode::Exclusive)).collect()
 }

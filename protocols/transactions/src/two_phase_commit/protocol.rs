@@ -6,6 +6,7 @@ use super::config::Config;
 use super::invariants::duties::Duties;
 use super::invariants::{Invariants, durable};
 use super::promises::*;
+use crate::saga::design::Outline;
 use checkers::model::bank::BankOp;
 use checkers::properties::CATCH_UP;
 use harness::promise::CRASH_RECOVERY;
@@ -44,8 +45,12 @@ impl Protocol for TwoPhaseCommit {
             .durable("its transactions in doubt", durable::doubts)
             // A property is judged only if it applies to the workload, and if the run has put it to the test.
             .without(&[CATCH_UP])
+            .only_when(|run| run.config.steps.is_empty(), &[CONSERVES_MONEY])
             .only_when(|run| run.calls(|op| matches!(op, BankOp::Audit { .. })), &[AUDITS_ADD_UP])
-            .only_when(|run| run.calls(|op| matches!(op, BankOp::Lists(_))), &[SERIALIZABLE])
+            .only_when(
+                |run| run.calls(|op| matches!(op, BankOp::Lists(_)) && op.order().is_none()),
+                &[SERIALIZABLE],
+            )
             .evidence_from("begins", &[ALL_END, WRITE_AHEAD, RUNS_ONCE, AUDITS_ADD_UP])
             .evidence_from("votes", &[COMMIT_NEEDS_EVERY_YES, YES_OF_ALL_COMMITS, IN_DOUBT_LOCKS])
             .evidence_from("votes", &[NEVER_ALONE])
@@ -62,9 +67,12 @@ impl Protocol for TwoPhaseCommit {
                 ("coordinator", Target::The(Role::Leader)),
                 ("a-participant", Target::A(Role::Follower)),
                 ("participants", Target::Every(Role::Follower)),
+                ("orchestrator", Target::The(Role::Leader)),
+                ("a-service", Target::A(Role::Follower)),
                 ("a-follower", Target::A(Role::Follower)),
                 ("followers", Target::Every(Role::Follower)),
             ])
+            .hosts(|nodes| config.hosts(nodes))
             // Each participant holds data that no other node has. So no number of nodes tolerates a lost disk, and a
             // transaction may need every node.
             .nodes_to_tolerate(|_| u32::MAX)
@@ -74,6 +82,8 @@ impl Protocol for TwoPhaseCommit {
             .timeouts(&[("give-up", config.give_up), ("retry", config.retry)])
             .shortest_timer(config.retry.min(config.inquire).min(config.lock_wait))
             // The options and the planted bugs.
+            .work((!config.steps.is_empty()).then(|| Outline::of(&config.steps).work()))
+            .connect(|config, clients| clients.load.tasks = config.tasks())
             .validate(|options| options.complaint())
             .bugs(|config| &mut config.bugs)
             .unmask(Bug::config)
@@ -87,7 +97,7 @@ fn recovery_time(config: &Config, settings: &Settings) -> Span {
     let delay = settings.network.longest_delay();
     let disk = settings.costs.sync.to * 4;
     let round = config.retry.max(config.inquire) + delay * 3 + disk;
-    round * 20 + config.give_up * 2 + config.idle + config.lock_wait + Span::secs(2)
+    round * 20 + config.give_up * 2 + config.patience() + config.lock_wait + Span::secs(2)
 }
 
 #[cfg(test)]

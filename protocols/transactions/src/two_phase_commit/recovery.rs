@@ -177,7 +177,7 @@ impl Participant {
             ctx.claim(Fact::Votes { transaction: tx.0, yes: true });
             let in_doubt_too = Vec::new();
             let stage = Stage::Prepared { peers, writes, in_doubt_too };
-            node.branches.insert(tx, Branch { steps: Vec::new(), stage, due: Time::ZERO });
+            node.branches.insert(tx, Branch { done: 0, steps: Vec::new(), stage, due: Time::ZERO });
         }
 
         node.inquire_about_all(ctx);

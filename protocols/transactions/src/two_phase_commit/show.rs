@@ -34,6 +34,7 @@ pub(super) fn writes(all: &[Write]) -> String {
     list(all, |write| match write {
         Write::Balance { account, balance } => format!("account {account} = {balance}"),
         Write::Append { key, values } => format!("list {key} + {values:?}"),
+        Write::Row { service, .. } => format!("its row at service {service}"),
     })
 }
 
@@ -140,7 +141,7 @@ fn participant_label(participant: &Participant) -> (Tone, &'static str) {
 fn stage_label(stage: &Stage) -> (Tone, &'static str) {
     match stage {
         Stage::Waiting => (Tone::Plain, "waits for locks"),
-        Stage::Worked { .. } => (Tone::Plain, "holds locks"),
+        Stage::Working | Stage::Worked { .. } => (Tone::Plain, "holds locks"),
         Stage::Prepared { .. } => (Tone::Blocked, "in doubt, holds locks"),
     }
 }

@@ -58,6 +58,7 @@ fn timer(timer: Timer) -> &'static str {
         Timer::Lock => "times out waiting for a lock",
         Timer::Idle => "times out waiting for prepare",
         Timer::Doubt => "times out waiting for the decision",
+        Timer::Work => "ends its work",
     }
 }
 
@@ -117,7 +118,9 @@ fn of_participant(participant: &Participant) -> Vec<Variable> {
         let locks = if items.is_empty() { "nothing".to_owned() } else { join(&items) };
         all.push(match branch.stage {
             Stage::Waiting => Variable::volatile(&name(*tx), &"waits for locks"),
-            Stage::Worked { .. } => Variable::volatile(&name(*tx), &format_args!("locks {locks}")),
+            Stage::Working | Stage::Worked { .. } => {
+                Variable::volatile(&name(*tx), &format_args!("locks {locks}"))
+            }
             Stage::Prepared { .. } => {
                 Variable::persistent(&name(*tx), &format_args!("in doubt, locks {locks}"))
             }

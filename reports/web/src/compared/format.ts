@@ -68,6 +68,7 @@ export interface Plot {
     name: string;
     points: [swept: string, x: number, y: [median: number, least: number, most: number]][];
     power: number | null;
+    law: string | null;
     formula: [text: string, values: number[]] | null;
   }[];
 }

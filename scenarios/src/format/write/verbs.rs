@@ -51,6 +51,20 @@ impl<'v> Speaker<'v> {
         }
     }
 
+    /// The name of a fault and what it hits, without its other arguments: `crash (leader)`.
+    pub(crate) fn title(&self, what: &What) -> String {
+        let What::Fixed(fault) = what else { return what.kind().name().to_owned() };
+        let verb = Verb::of(fault).name();
+        let mut fault = fault.clone();
+        let hit = fault.arguments().into_iter().find_map(|argument| match argument.value {
+            ArgumentValue::One(targets) | ArgumentValue::Some(targets) => self.nodes(targets).ok(),
+            ArgumentValue::Sides(sides) => self.sides(sides).ok(),
+            ArgumentValue::Links(links) => self.links(links).ok(),
+            _ => None,
+        });
+        hit.map_or(verb.to_owned(), |hit| format!("{verb} ({hit})"))
+    }
+
     /// The event that a fault waits for.
     pub(crate) fn moment(&self, wait: &Wait) -> Result<String, String> {
         let mut keys: Keys = vec![("event", quoted(&wait.event))];

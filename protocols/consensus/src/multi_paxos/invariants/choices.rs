@@ -8,9 +8,9 @@ use crate::multi_paxos::promises::{
     AGREEMENT, BALLOT_UNIQUENESS, LEARNER_CONSISTENCY, PROPOSAL_RULE, RECONFIGURATION_WINDOW,
     VALIDITY,
 };
+use crate::quorums::Quorums;
 use checkers::safety::{Ring, named};
 use common::ballot::{Ballot, Begun};
-use common::quorum::majority;
 use sim_core::CompactSort;
 use sim_core::drive::replay::stable_hash;
 use sim_core::{
@@ -43,6 +43,7 @@ pub struct Choices {
     /// The acceptors, each set with the first slot that it decides.
     acceptors: Vec<(Slot, NodeSet)>,
     window: u64,
+    quorums: Quorums,
     /// All slots up to this one are chosen.
     prefix: Slot,
     /// For each server, the number of its starts and the ballots that it began.
@@ -93,6 +94,7 @@ impl Choices {
             let first = server.config().first_acceptors(nodes.len() as u32);
             self.acceptors.push((1, (0..first).map(NodeId).collect()));
             self.window = server.config().window;
+            self.quorums = server.config().quorums();
         }
     }
 
@@ -180,7 +182,7 @@ impl Choices {
     /// Checks P2c: a majority has promised the ballot, and the value is that of their highest vote, if they have one.
     fn check_proposal_rule(&self, node: NodeId, ballot: Ballot, slot: Slot, value: u64) -> Found {
         let acceptors = self.acceptors_of(slot);
-        let quorum = majority(acceptors.len());
+        let quorum = self.quorums.election().size(acceptors.len());
 
         // Find the acceptors of this slot that have promised the ballot. Skip a ballot whose promises are forgotten.
         let promised = match self.promised.iter().rev().find(|(known, _)| *known == ballot) {
@@ -232,7 +234,7 @@ impl Choices {
             let why = format!("{node} voted for slot {slot}, but is not an acceptor of this slot");
             return Some(RECONFIGURATION_WINDOW.violation(why));
         }
-        if !is_news || !acceptors.has_majority_in(proposal.voters) {
+        if !is_news || !self.quorums.commit().is_met(acceptors, proposal.voters) {
             return None;
         }
 

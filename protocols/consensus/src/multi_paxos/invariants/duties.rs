@@ -219,7 +219,12 @@ impl Duties {
                     let Some(votes) = server.votes_counted(slot) else { continue };
                     must(
                         "count the vote, and choose at a majority",
-                        votes.contains(from) && !server.memberships.of(slot).has_majority_in(votes),
+                        votes.contains(from)
+                            && !server
+                                .config
+                                .quorums()
+                                .commit()
+                                .is_met(*server.memberships.of(slot), votes),
                     )?;
                 }
                 if server.executed > self.executed { propose(turn) } else { Ok(()) }
@@ -240,7 +245,11 @@ impl Duties {
     /// A candidate leads once a majority has promised. It then catches up and announces itself.
     fn lead<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
         let server = turn.node;
-        let leads = server.memberships.of(server.executed + 1).has_majority_in(self.promises);
+        let leads = server
+            .config
+            .quorums()
+            .election()
+            .is_met(*server.memberships.of(server.executed + 1), self.promises);
         must("lead exactly at a majority of promises", leads == (server.role == Role::Leader))?;
         if !leads {
             return Ok(());
@@ -266,7 +275,11 @@ impl Duties {
         let patience = server.config.election_timeout.to;
         let recent = self.answered.iter().filter(|(_, at)| now <= **at + patience);
         let heard: NodeSet = recent.map(|(peer, _)| *peer).chain([turn.me]).collect();
-        let stays = server.memberships.of(server.executed + 1).has_majority_in(heard);
+        let stays = server
+            .config
+            .quorums()
+            .commit()
+            .is_met(*server.memberships.of(server.executed + 1), heard);
         let leads = server.role == Role::Leader;
         must("step down exactly when no majority has answered in time", stays == leads)?;
 
@@ -440,6 +453,6 @@ fn propose<S: Service>(turn: &Turn<'_, S>) -> Due {
     let is_due = server.role == Role::Leader
         && (slot <= promises.last || !server.queue.is_empty() && !may_wait())
         && (promises.base + 1..=server.executed + server.config.window).contains(&slot)
-        && server.memberships.of(slot).has_majority_in(promises.from);
+        && server.config.quorums().election().is_met(*server.memberships.of(slot), promises.from);
     must("propose until the window is full", !is_due)
 }

@@ -144,7 +144,9 @@ impl Commits {
         }
 
         // The configuration that is active there. If a snapshot covers this entry, a later one serves as well.
-        let is_enough = raft.members().at(index).has_quorum(self.acknowledged.holders(term, index));
+        let holders = self.acknowledged.holders(term, index);
+        let is_enough =
+            raft.members().at(index).has_quorum(raft.config().quorums().commit(), holders);
         if let Some(chain) = raft.log().chain_at(index).filter(|_| is_enough) {
             self.commit(term, index, chain);
         }
@@ -208,7 +210,8 @@ impl Commits {
         let holders = self.acknowledged.holders(raft.term(), slot);
         let last_usable = newest.max(slot);
         let mut usable = raft.members().since(slot).filter(|(index, _)| *index <= last_usable);
-        if usable.any(|(_, members)| members.has_quorum(holders)) {
+        if usable.any(|(_, members)| members.has_quorum(raft.config().quorums().commit(), holders))
+        {
             return Ok(());
         }
 

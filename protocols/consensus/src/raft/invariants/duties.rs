@@ -185,7 +185,7 @@ impl Duties {
     /// Adds a vote. Returns whether the votes are a quorum.
     fn count<S: Service>(&mut self, voter: NodeId, raft: &Raft<S>) -> bool {
         self.votes.insert(voter);
-        is_quorum(raft, self.votes)
+        raft.members.newest().1.has_quorum(raft.config.quorums().election(), self.votes)
     }
 
     /// Whether the term, the earlier vote and the log allow a vote for this candidate (sections 5.2 and 5.4.1).
@@ -208,8 +208,8 @@ impl Duties {
     }
 }
 
-fn is_quorum<S: Service>(raft: &Raft<S>, servers: NodeSet) -> bool {
-    raft.members.newest().1.has_quorum(servers)
+fn can_commit<S: Service>(raft: &Raft<S>, servers: NodeSet) -> bool {
+    raft.members.newest().1.has_quorum(raft.config.quorums().commit(), servers)
 }
 
 /// In any role, a server applies what is committed at once, and does the work that has waited for it.

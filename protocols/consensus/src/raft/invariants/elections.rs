@@ -40,7 +40,8 @@ impl ElectionSafety {
         let candidacy = (raft.term(), me);
         let voters = self.votes.get(&candidacy).copied().unwrap_or_default().or(NodeSet::of(me));
         let members = raft.members().at(newest);
-        let is_enough = *first > candidacy || members.has_quorum(voters);
+        let is_enough =
+            *first > candidacy || members.has_quorum(raft.config().quorums().election(), voters);
         (!is_enough).then(|| {
             let term = raft.term();
             format!("{me} became leader of term {term} with votes from {voters} only; the voters are {members}")

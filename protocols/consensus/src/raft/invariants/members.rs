@@ -5,8 +5,8 @@ use super::super::log::{Index, Payload};
 use super::super::members::Membership;
 use super::super::{Raft, Role};
 use super::PerMachine;
+use crate::quorums::Quorum;
 use crate::raft::promises::CONFIGURATION_SAFETY;
-use common::quorum::majority;
 use sim_core::context::Kinds;
 use sim_core::{Fact, Invariant, NodeSet, Nodes, Service, Step, Violation};
 
@@ -27,6 +27,7 @@ pub struct ConfigurationSafety(PerMachine<Option<(Index, Membership)>>);
 struct Could {
     members: Membership,
     voters: NodeSet,
+    quorum: Quorum,
 }
 
 impl Could {
@@ -35,7 +36,8 @@ impl Could {
         let willing = nodes.live().filter(|(_, voter)| position(voter) <= position(raft));
         let voters = willing.map(|(machine, _)| nodes.identity(machine)).collect();
         let members = raft.membership();
-        members.has_quorum(voters).then_some(Could { members, voters })
+        let quorum = raft.config().quorums().election();
+        members.has_quorum(quorum, voters).then_some(Could { members, voters, quorum })
     }
 
     /// Whether a quorum of one can decide without any server of a quorum of the other.
@@ -47,8 +49,9 @@ impl Could {
         pairs.all(|(ours, theirs)| {
             let us = ours.and(self.voters);
             let them = theirs.and(other.voters);
-            let more_of_us = majority(ours.len()).saturating_sub(us.without(them).len());
-            let more_of_them = majority(theirs.len()).saturating_sub(them.without(us).len());
+            let more_of_us = self.quorum.size(ours.len()).saturating_sub(us.without(them).len());
+            let more_of_them =
+                self.quorum.size(theirs.len()).saturating_sub(them.without(us).len());
             more_of_us + more_of_them <= us.and(them).len()
         })
     }

@@ -87,7 +87,8 @@ impl Leading {
         let answered = servers.filter(|(_, last)| **last >= round).map(|(server, _)| server);
         let answered = answered.collect::<NodeSet>().or(NodeSet::of(me));
         let mut counted = raft.members().since(before);
-        let is_enough = counted.any(|(_, members)| members.has_quorum(answered));
+        let is_enough = counted
+            .any(|(_, members)| members.has_quorum(raft.config().quorums().commit(), answered));
         (!is_enough).then(|| {
             let members = raft.members().newest().1;
             format!(

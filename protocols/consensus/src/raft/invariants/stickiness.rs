@@ -86,7 +86,10 @@ impl Known {
         let mut granted = if term == raft.term() { granted } else { NodeSet::default() };
         granted.insert(step.node);
         let members = raft.members().newest().1;
-        let is_few = |group: NodeSet| group.and(granted).len() * 2 < group.len();
+        let needed = |group: NodeSet| {
+            raft.config().quorums().election().size(group.len()).min(group.len().div_ceil(2))
+        };
+        let is_few = |group: NodeSet| group.and(granted).len() < needed(group);
         members.groups().any(is_few).then(|| {
             let term = raft.term();
             format!("started an election for term {term} with pre-votes from {granted} only; the voters are {members}")
@@ -101,7 +104,9 @@ impl Known {
         let answers = (0..).map(NodeId).zip(&self.answers);
         let recent = answers.filter(|(server, at)| *server == me || now - **at <= patience);
         let recent: NodeSet = recent.map(|(server, _)| server).collect();
-        (members.voters.contains(me) && members.has_quorum(recent)).then(|| {
+        (members.voters.contains(me)
+            && members.has_quorum(raft.config().quorums().commit(), recent))
+        .then(|| {
             let term = raft.term();
             format!(
                 "gave up term {term}, although {recent} answered in time; the voters are {members}"

@@ -76,6 +76,11 @@ impl SagaHistory {
     pub(super) fn is_cleared(&self, step: u32) -> bool {
         self.was_undone(step) || self.was_done(step) && self.design.only_reads(step)
     }
+    /// The steps that must be done before this one starts: the previous one, and those that run beside that.
+    pub(super) fn needed_by(&self, step: u32) -> impl Iterator<Item = u32> + use<> {
+        let previous = Some(*self.design.group(step).start() - 1).filter(|previous| *previous > 0);
+        previous.map(|previous| self.design.group(previous)).into_iter().flatten()
+    }
     /// All steps.
     pub(crate) fn each(&self) -> std::ops::RangeInclusive<u32> {
         1..=self.steps

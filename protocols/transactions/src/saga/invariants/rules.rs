@@ -133,9 +133,10 @@ impl Rule for ReverseOrder {
     fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String> {
         let name = history.name();
         match *fact {
-            // A step needs the one before it to be in effect.
-            Fact::Does { step, .. } if step > 1 && !history.is_effective(step - 1) => {
-                let before = step - 1;
+            // A step needs those before it to be in effect.
+            Fact::Does { step, .. } => {
+                let missing = history.needed_by(step).find(|before| !history.is_effective(*before));
+                let Some(before) = missing else { return Ok(()) };
                 let when = if history.was_undone(before) {
                     format!("after step {before} was undone")
                 } else {

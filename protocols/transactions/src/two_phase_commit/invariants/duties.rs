@@ -23,6 +23,11 @@ impl conduct::Duties<TwoPhaseCommit> for Duties {
         let is_forced =
             |record: &Record| !matches!(record, Record::End { .. } | Record::Outcome { .. });
         must("sync before it sent a message", turn.forces(&is_forced))?;
+
+        // The other duties assume that work takes no time, and is handed out at once.
+        if !turn.nodes.config().steps.is_empty() {
+            return Ok(());
+        }
         match turn.node {
             TwoPhaseCommit::Coordinator(node) => self.coordinate(node, turn),
             TwoPhaseCommit::Participant(node) => self.take_part(node, turn),
@@ -125,6 +130,7 @@ impl Duties {
 
         // Look up when the stage was due before this step. Each stage has its own timer, so a new one has no entry.
         let (timer, limit) = match branch.stage {
+            Stage::Working => return Ok(()),
             Stage::Waiting => (Timer::Lock, config.lock_wait),
             Stage::Worked { .. } => (Timer::Idle, config.idle),
             Stage::Prepared { .. } => (Timer::Doubt, config.inquire),

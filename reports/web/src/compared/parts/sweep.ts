@@ -31,8 +31,8 @@ export function sweep(plots: Plot[]): HTMLElement {
 }
 
 function legend({ key, x, curves }: Plot): HTMLElement[] {
-  const lines = curves.map(({ name, power, formula }, i) => {
-    const grows = power === null ? "" : `: grows like ${key}^${(power / 1000).toFixed(1)}`;
+  const lines = curves.map(({ name, law, formula }, i) => {
+    const grows = law === null ? "" : `: ${law}`;
     return make("p", {}, swatch(i), " ", foreign(name + grows + (formula === null ? "" : `; thin line: ${formula[0]}`), NAME));
   });
   return x[0] === key ? lines : [...lines, make("p", { class: "quiet" }, "Each point is labelled with its value of ", foreign(key), ".")];

@@ -1,6 +1,6 @@
 //! What a leader must do: send, send again, commit, answer, and step down.
 
-use super::{Turn, is_quorum};
+use super::{Turn, can_commit};
 use crate::raft::Role;
 use crate::raft::config::{Learners, Reads};
 use crate::raft::log::Index;
@@ -227,7 +227,7 @@ impl Leading {
             let holders = self.those(&|server| server.matched >= next);
             turn.expects(
                 "commit an entry that a majority has stored",
-                !is_quorum(raft, holders),
+                !can_commit(raft, holders),
                 format_args!("commit {next}"),
             )?;
         }
@@ -235,7 +235,7 @@ impl Leading {
         // No round of heartbeats may be left unconfirmed once a majority has answered it.
         if round > before.round.max(raft.reads.confirmed) {
             let answered = self.those(&|server| server.round >= round).or(NodeSet::of(turn.me));
-            must("confirm a round that a majority has answered", !is_quorum(raft, answered))?;
+            must("confirm a round that a majority has answered", !can_commit(raft, answered))?;
         }
         Ok(())
     }
@@ -275,7 +275,7 @@ impl Leading {
         let now = turn.now();
         let heard =
             self.those(&|follower| now <= follower.answered + raft.config.election_timeout.to);
-        let stays = !raft.config.check_quorum || is_quorum(raft, heard.or(NodeSet::of(turn.me)));
+        let stays = !raft.config.check_quorum || can_commit(raft, heard.or(NodeSet::of(turn.me)));
         must(
             "step down exactly when no majority has answered in time",
             stays == (raft.role == Role::Leader),

@@ -1,0 +1,134 @@
+//! How much a cluster can carry. A few clients that wait for each response measure only their own pace, so short runs
+//! without faults add clients until the throughput stops growing. An estimate from the load of a node would be wrong,
+//! because batches make requests cheaper under load.
+
+use super::Measured;
+use super::probes::{Probed, Prober};
+use crate::run::Runner;
+use sim_core::Span;
+use sim_core::compared::Contender;
+use sim_core::compared::median::{FEWEST, between};
+use sim_core::compared::situation::Capacity;
+
+/// Each step has this many times the clients of the one before it.
+const STEP: u32 = 4;
+const MAX_CLIENTS: u32 = 1_024;
+/// A step lasts as long as this many requests of a client in the step before.
+const ROUNDS: u64 = 24;
+/// A resource is used up if it is busy for this percentage of the time.
+const BUSY: u128 = 80;
+
+/// The settings of one step, and its result in the first seed.
+struct Step {
+    clients: u32,
+    settings: Vec<String>,
+    run: Probed,
+    goodput: u64,
+}
+
+pub(super) fn measure(contender: &Contender, prober: &mut Prober<'_, '_>) -> Option<Capacity> {
+    let scenario = prober.runner.scenario;
+    let calm = contender.without_faults()?;
+    let median = |name| {
+        let values =
+            Vec::from_iter(calm.measured.values().filter_map(|run| run.get(name).copied()));
+        (!values.is_empty()).then(|| between(values).median)
+    };
+    let own_goodput = median("goodput")?;
+    let mut latency = Span(median("response-time.p50")?);
+
+    // Where nothing has a cost, there may be no limit. Its search then gets a tenth of the comparison's requests.
+    let has_costs = scenario.costs.message > Span::ZERO || scenario.network.bandwidth.is_some();
+    let mut budget = if has_costs { u64::MAX } else { contender.summary.measure("ok")?.total / 10 };
+
+    let mut best: Option<Step> = None;
+    let mut limit = None;
+    let mut clients = scenario.clients.count * STEP;
+    while clients <= MAX_CLIENTS && (best.is_none() || u64::from(clients) * ROUNDS <= budget) {
+        let settings = settings(contender, prober.runner, clients, latency);
+        let Some(run) = prober.run(contender, &settings, 0..1).pop() else { break };
+        budget = budget.saturating_sub(run.outcome.counts.get("ok").copied().unwrap_or(0));
+        let goodput = run.record.measured.get("goodput").copied().unwrap_or(0);
+        latency = run.record.measured.get("latency.p50").map_or(latency, |median| Span(*median));
+
+        let step = Step { clients, settings, run, goodput };
+        let before = best.as_ref().map_or(own_goodput, |best| best.goodput);
+        limit = used_up(&step, prober.runner, goodput * 4 < before * 5);
+        if best.as_ref().is_none_or(|best| best.goodput < goodput) {
+            best = Some(step);
+        }
+        if limit.is_some() {
+            break;
+        }
+        clients *= STEP;
+    }
+
+    // Only a limit is worth further seeds, which a ratio needs.
+    let best = best?;
+    let mut runs = vec![best.run];
+    if limit.is_some() && has_costs {
+        runs.append(&mut prober.run(contender, &best.settings, 1..FEWEST));
+    }
+
+    let mut capacity = Capacity {
+        limit,
+        exceeds_clients: best.goodput * 4 >= own_goodput * 5,
+        ..Capacity::default()
+    };
+    for Probed { outcome, record, .. } in runs {
+        // Too many clients can overload a cluster that has carried the scenario's own.
+        let own = calm.measured.get(&outcome.seed).and_then(|run| run.get("goodput"));
+        let goodput = record.measured.get("goodput").max(own).copied().unwrap_or(0);
+        capacity.measured.insert(outcome.seed, Measured::from([("goodput".to_owned(), goodput)]));
+    }
+    Some(capacity)
+}
+
+/// The settings of a short run with this many clients. Clients that wait for each response do not think.
+fn settings(
+    contender: &Contender,
+    runner: &Runner<'_>,
+    clients: u32,
+    latency: Span,
+) -> Vec<String> {
+    let interval = runner.scenario.clients.interval;
+    let start_up = Span(contender.summary.measure("start-up").map_or(0, |start| start.max));
+    let duration = start_up + latency.max(interval.unwrap_or_default()) * ROUNDS;
+
+    let mut all = vec![
+        format!("duration={}ms", duration.0.div_ceil(Span::millis(10).0) * 10),
+        "faults=[]".to_owned(),
+        format!("clients.count={clients}"),
+    ];
+    all.extend(interval.is_none().then(|| "clients.think=0s".to_owned()));
+    all
+}
+
+/// The resource that limits a step, if its throughput has stopped growing. A busy node can still grow its batches.
+fn used_up(step: &Step, runner: &Runner<'_>, has_stopped_growing: bool) -> Option<String> {
+    if !has_stopped_growing {
+        return None;
+    }
+    let course = &step.run.outcome.details.requests.course;
+    let is_busy =
+        |nanoseconds: u128| nanoseconds * 100 >= u128::from(course.serving.0.max(1)) * BUSY;
+
+    let (node, events) = course.busiest_node;
+    if is_busy(u128::from(events) * u128::from(runner.scenario.costs.message.0)) {
+        return Some(format!("CPU of {node}"));
+    }
+    let (sender, bytes) = course.busiest_link;
+    let sends = |bandwidth: u64| {
+        u128::from(bytes) * u128::from(Span::secs(1).0) / u128::from(bandwidth.max(1))
+    };
+    if runner.scenario.network.bandwidth.is_some_and(|bandwidth| is_busy(sends(bandwidth))) {
+        return Some(format!("a link of {sender}"));
+    }
+
+    let protocol = runner.protocol();
+    let pipeline = protocol.contract(runner.options()).pipeline;
+    Some(match pipeline.filter(|pipeline| pipeline.in_flight < step.clients.into()) {
+        Some(pipeline) => format!("{}.{}", protocol.name(), pipeline.option),
+        None => "requests wait for each other".to_owned(),
+    })
+}
