@@ -161,6 +161,13 @@ impl<P: Protocol> Description<'_, P> {
         self
     }
 
+    /// Whether this form of a protocol lists its planted bugs under its own name.
+    #[doc(hidden)]
+    pub fn has_own_bugs(mut self, has: bool) -> Self {
+        self.info.has_own_bugs = has;
+        self
+    }
+
     /// Describes the work of a request, if the options define it. A comparison has ratios only between equal work.
     #[doc(hidden)]
     pub fn work(mut self, work: Option<String>) -> Self {

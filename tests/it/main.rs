@@ -110,6 +110,7 @@ mod sequence_diagrams;
 mod shards;
 mod shells;
 mod shrinking;
+mod situations;
 mod slow_networks;
 mod small_runs;
 mod smallest;

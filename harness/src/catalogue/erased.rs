@@ -172,7 +172,11 @@ where
         if self.has_service_bugs() {
             return P::Service::bugs().to_vec();
         }
-        if self.form.is_some() { Vec::new() } else { self.info().bugs.clone() }
+        if self.form.is_some() && !self.info().has_own_bugs {
+            Vec::new()
+        } else {
+            self.info().bugs.clone()
+        }
     }
 
     fn plant(&self, options: &Options, bug: &str) -> Option<Options> {

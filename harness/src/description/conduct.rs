@@ -56,8 +56,10 @@ impl<P: Protocol> Description<'_, P> {
     /// Promises a property that has a check of its own.
     pub fn check(mut self, property: Property, new: NewCheck<P>) -> Self {
         self.info.conduct.push(property.name);
-        self.contract.conduct.push(property);
-        self.checks.push(new);
+        if !self.contract.is_unsafe {
+            self.contract.conduct.push(property);
+            self.checks.push(new);
+        }
         self
     }
 }

@@ -37,6 +37,8 @@ pub struct Contract<'a> {
     pub(super) service: ServiceContract,
     pub(super) with_deadline: Vec<Property>,
     pub(super) conduct: Vec<Property>,
+    /// Whether the options make the protocol unsafe, so that it promises nothing.
+    pub(super) is_unsafe: bool,
     /// The properties that do not apply.
     pub(crate) without: Vec<&'static str>,
 
@@ -86,6 +88,7 @@ impl Default for Contract<'_> {
             service: ServiceContract::default(),
             with_deadline: Vec::new(),
             conduct: Vec::new(),
+            is_unsafe: false,
             without: Vec::new(),
 
             drift_bounds: Vec::new(),

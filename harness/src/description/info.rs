@@ -68,6 +68,8 @@ pub struct ProtocolInfo {
     pub(crate) safety: Vec<&'static str>,
     /// The liveness properties that the protocol checks itself.
     pub(crate) liveness: Vec<&'static str>,
+    /// Whether it is a form of another protocol, but has other planted bugs than that one.
+    pub(crate) has_own_bugs: bool,
     /// The properties that have a check of [`conduct`](crate::conduct).
     pub(crate) conduct: Vec<&'static str>,
     /// The properties that only some options or runs have. The default options may not promise them.
@@ -117,6 +119,7 @@ impl Default for ProtocolInfo {
             endings: Vec::new(),
             safety: Vec::new(),
             liveness: Vec::new(),
+            has_own_bugs: false,
             conduct: Vec::new(),
             conditional: Vec::new(),
             evidence: Vec::new(),

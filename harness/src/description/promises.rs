@@ -107,11 +107,13 @@ impl<P: Protocol> Description<'_, P> {
         self
     }
 
-    /// Withdraws the promises so far, unless the options are safe. The properties are still checked.
+    /// Withdraws the promises so far, unless the options are safe. The properties are still checked, apart
+    /// from the rules for single steps, which assume that the others hold.
     #[doc(hidden)]
     pub fn promises_only_if(mut self, is_safe: bool) -> Self {
         if !is_safe {
             self.contract.own_promises.clear();
+            self.contract.is_unsafe = true;
         }
         self
     }

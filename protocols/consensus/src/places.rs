@@ -94,9 +94,7 @@ impl Places {
         for name in self.0.keys() {
             if known.iter().all(|known| !known.eq_ignore_ascii_case(name)) {
                 let why = format!("no node is called `{name}`, or is at a site with this name");
-                for key in ["election-timeout", "heartbeat"] {
-                    all.push(SettingWarning::ignored(&format!("at.{name}.{key}"), &why));
-                }
+                all.push(SettingWarning::ignored("at", &why));
             }
         }
         all

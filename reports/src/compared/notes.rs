@@ -150,6 +150,9 @@ fn varying_settings(compared: &Compared) -> Vec<String> {
     let protocol = |index: usize| &compared.contenders[index].summary.protocol;
     if (0..compared.contenders.len()).all(|index| protocol(index) == protocol(0)) {
         names.push(("options", "protocol options"));
+    } else if compared.contenders.iter().all(|it| it.work == compared.contenders[0].work) {
+        // Protocols can have other names for the same requests.
+        names.retain(|(name, _)| !name.starts_with("load"));
     }
 
     names.retain(|(name, _)| compared.setup.iter().any(|(key, _)| key == name));

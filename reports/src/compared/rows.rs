@@ -45,7 +45,7 @@ const WITH_LOAD: &[Service] = &[Store, Transactions, Lock, Other];
 #[rustfmt::skip]
 const FIXED: &[(&str, &str, Source<'_>, &[Service])] = &[
     (GUARANTEES, "crashes tolerated", Crashes, &[Store, Election, Transactions, Lock]),
-    (GUARANTEES, "sites whose loss stops it", FatalSites, &[Store, Election, Transactions, Lock]),
+    (GUARANTEES, "sites whose loss can stop it", FatalSites, &[Store, Election, Transactions, Lock]),
     (GUARANTEES, BYZANTINE, ByzantineNodes, &[Store]),
     ("Availability", "time without a leader", Measure("leaderless"), &[Election]),
     ("Availability", "time with two leaders", Measure("leaders-overlap"), &[Election]),

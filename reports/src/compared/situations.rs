@@ -6,6 +6,7 @@ use results::CompactSort;
 use results::compared::situation::{CLIENTS_SERVED, Phase};
 use results::compared::table::{Cell, Row, Table};
 use results::compared::{Compared, Contender};
+use std::collections::BTreeSet;
 
 const OUTAGE: &str = "unavailable.p50";
 const COSTS: [&str; 3] = ["messages-per-op", "bytes-per-op", "syncs-per-op"];
@@ -60,6 +61,21 @@ pub(super) fn arrange(table: &mut Table, compared: &Compared, is_short: bool) ->
     );
 
     let mut within = Vec::from_iter(table.rows.extract_if(.., |row| row.situation));
+
+    // If all clients are at one site, its latency is the general one.
+    let is_of_site =
+        |row: &Row| row.measure.starts_with("response-time.") && row.measure.contains(' ');
+    let sites = within
+        .iter()
+        .filter(|row| is_of_site(row) && row.cells.iter().any(|cell| cell.text != DASH));
+    let sites = BTreeSet::from_iter(
+        sites.filter_map(|row| Some(row.measure.split_once(' ')?.0.to_owned())),
+    );
+    if sites.len() == 1 {
+        within.retain(|row| !is_of_site(row));
+        table.rows.retain(|row| !is_short || !is_of_site(row));
+    }
+
     let usual = Vec::from_iter(within.iter().filter(|row| Some(&*row.group) == calm).cloned());
     within.retain(|row| match (Some(&*row.group) == calm, is_short) {
         (false, false) => true,

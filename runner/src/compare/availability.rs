@@ -37,6 +37,12 @@ pub(super) fn real_outages(
         if outage.length <= usual {
             return false;
         }
+        // A far shorter wait was one for another timer, such as a back-off.
+        if outage.cause == Cause::ElectionTimeout
+            && timeout(runner).is_some_and(|it| outage.length * 3 < it * 2)
+        {
+            outage.cause = Cause::NoLeader;
+        }
         correct_cause(outage, runner, case, outcome);
         is_real_outage(outage, outcome, usual)
     });
@@ -98,6 +104,11 @@ fn correct_cause(outage: &mut Outage, runner: &Runner<'_>, case: &Case<'_>, outc
     }
 }
 
+/// The time after which a node gives up on a silent one.
+fn timeout(runner: &Runner<'_>) -> Option<Span> {
+    runner.protocol().contract(runner.options()).timeouts.first().map(|(_, time)| *time)
+}
+
 /// The longest wait that is no outage. `latency` is the median of the slower kind of request.
 pub(super) fn usual_wait(case: &Case<'_>, outcome: &Outcome, latency: Span) -> Span {
     // Without a success, the latency is that of the requests which still wait.
@@ -156,7 +167,7 @@ pub(super) fn declared(
         declared.byzantine_nodes = Some(contract.max_byzantine(nodes));
     }
 
-    declared.timeout = contract.timeouts.first().map(|(_, time)| *time);
+    declared.timeout = timeout(runner);
     declared.round_trip = runner.scenario.network.longest_delay() * 2;
     declared.short_timeouts = timeouts(runner, summary, times);
     declared.short_timeouts.retain(|(_, time)| *time < declared.round_trip);

@@ -9,10 +9,12 @@ use sim_core::Span;
 use sim_core::compared::Contender;
 use sim_core::compared::median::{FEWEST, between};
 use sim_core::compared::situation::Capacity;
+use sim_core::settings::Costs;
 
 /// Each step has this many times the clients of the one before it.
 const STEP: u32 = 4;
-const MAX_CLIENTS: u32 = 1_024;
+/// Two steps may go up to the larger of these numbers, and further ones up to the smaller.
+const MAX_CLIENTS: [u32; 2] = [256, 1_024];
 /// A step lasts as long as this many requests of a client in the step before.
 const ROUNDS: u64 = 24;
 /// A resource is used up if it is busy for this percentage of the time.
@@ -37,14 +39,19 @@ pub(super) fn measure(contender: &Contender, prober: &mut Prober<'_, '_>) -> Opt
     let own_goodput = median("goodput")?;
     let mut latency = Span(median("response-time.p50")?);
 
-    // Where nothing has a cost, there may be no limit. Its search then gets a tenth of the comparison's requests.
-    let has_costs = scenario.costs.message > Span::ZERO || scenario.network.bandwidth.is_some();
-    let mut budget = if has_costs { u64::MAX } else { contender.summary.measure("ok")?.total / 10 };
+    // With the default costs, a limit can be very far. Its search then gets a twentieth of the comparison's requests.
+    let has_costs =
+        scenario.costs.message != Costs::default().message || scenario.network.bandwidth.is_some();
+    let mut budget = if has_costs { u64::MAX } else { contender.summary.measure("ok")?.total / 20 };
 
     let mut best: Option<Step> = None;
     let mut limit = None;
     let mut clients = scenario.clients.count * STEP;
-    while clients <= MAX_CLIENTS && (best.is_none() || u64::from(clients) * ROUNDS <= budget) {
+    for index in 0.. {
+        let is_affordable = clients <= MAX_CLIENTS[0] && u64::from(clients) * ROUNDS <= budget;
+        if clients > MAX_CLIENTS[1] || index >= 2 && !is_affordable {
+            break;
+        }
         let settings = settings(contender, prober.runner, clients, latency);
         let Some(run) = prober.run(contender, &settings, 0..1).pop() else { break };
         budget = budget.saturating_sub(run.outcome.counts.get("ok").copied().unwrap_or(0));
@@ -52,8 +59,11 @@ pub(super) fn measure(contender: &Contender, prober: &mut Prober<'_, '_>) -> Opt
         latency = run.record.measured.get("latency.p50").map_or(latency, |median| Span(*median));
 
         let step = Step { clients, settings, run, goodput };
-        let before = best.as_ref().map_or(own_goodput, |best| best.goodput);
-        limit = used_up(&step, prober.runner, goodput * 4 < before * 5);
+
+        // Compare only steps with each other, because the scenario's own runs may have placed the leader by a fault.
+        if best.as_ref().is_some_and(|best| goodput * 4 < best.goodput * 5) {
+            limit = Some(used_up(&step, prober.runner));
+        }
         if best.as_ref().is_none_or(|best| best.goodput < goodput) {
             best = Some(step);
         }
@@ -104,31 +114,28 @@ fn settings(
     all
 }
 
-/// The resource that limits a step, if its throughput has stopped growing. A busy node can still grow its batches.
-fn used_up(step: &Step, runner: &Runner<'_>, has_stopped_growing: bool) -> Option<String> {
-    if !has_stopped_growing {
-        return None;
-    }
+/// The resource that limits a step whose throughput has stopped growing.
+fn used_up(step: &Step, runner: &Runner<'_>) -> String {
     let course = &step.run.outcome.details.requests.course;
     let is_busy =
         |nanoseconds: u128| nanoseconds * 100 >= u128::from(course.serving.0.max(1)) * BUSY;
 
     let (node, events) = course.busiest_node;
     if is_busy(u128::from(events) * u128::from(runner.scenario.costs.message.0)) {
-        return Some(format!("CPU of {node}"));
+        return format!("CPU of {node}");
     }
     let (sender, bytes) = course.busiest_link;
     let sends = |bandwidth: u64| {
         u128::from(bytes) * u128::from(Span::secs(1).0) / u128::from(bandwidth.max(1))
     };
     if runner.scenario.network.bandwidth.is_some_and(|bandwidth| is_busy(sends(bandwidth))) {
-        return Some(format!("a link of {sender}"));
+        return format!("a link of {sender}");
     }
 
     let protocol = runner.protocol();
     let pipeline = protocol.contract(runner.options()).pipeline;
-    Some(match pipeline.filter(|pipeline| pipeline.in_flight < step.clients.into()) {
+    match pipeline.filter(|pipeline| pipeline.in_flight < step.clients.into()) {
         Some(pipeline) => format!("{}.{}", protocol.name(), pipeline.option),
         None => "requests wait for each other".to_owned(),
-    })
+    }
 }

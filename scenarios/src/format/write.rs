@@ -21,9 +21,9 @@ use sim_core::{ScriptedOperation, Span, SpanRange, Time};
 use std::fmt::Write as _;
 use verbs::Speaker;
 
-/// The name of a fault and what it hits, in the words of a protocol: `crash (leader)`.
+/// The name of a fault and what it hits, such as `crash (leader)`. The usual roles have the same name in all protocols.
 pub fn fault_title(what: &super::What, protocol: &dyn harness::DynProtocol) -> String {
-    verbs::Speaker::new(protocol).title(what)
+    verbs::Speaker::with_usual_roles(protocol).title(what)
 }
 
 /// Returns the text of a scenario, with these lines as a comment at its top. Reading it gives the same scenario.

@@ -95,6 +95,7 @@ impl<S: Sagas> Protocol for Saga<S> {
             })
             .warnings(|setup| setup.config.warnings())
             .bugs_where(|config| &mut config.bugs, S::shows)
+            .has_own_bugs(S::IS_LISTED)
             .unmask(Bug::config)
     }
 }

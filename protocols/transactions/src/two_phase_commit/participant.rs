@@ -186,7 +186,10 @@ impl Participant {
 
         // The coordinator repeats its request until it has an answer, so the work may already be known.
         match (self.branches.get(&tx), self.over.get(&tx)) {
-            (Some(Branch { stage: Stage::Worked { .. }, done, .. }), _) if steps.len() > *done => {}
+            (Some(Branch { stage: Stage::Worked { .. }, done, .. }), _) if steps.len() > *done => {
+                // It asks again below, for the rows of all its steps. No other order wants them.
+                self.locks.release(tx);
+            }
             (Some(_), _) => return self.send_done(tx, ctx),
             (None, Some(Over::Refused)) => {
                 return ctx.send(COORDINATOR, Message::Failed { tx });

@@ -4,6 +4,7 @@ use super::super::fault::{Leap, Wait, What};
 use super::super::target::SHAPES;
 use super::parts::quoted;
 use harness::DynProtocol;
+use sim_core::fault::Role;
 use sim_core::fault::{ArgumentValue, DiskLoss, Fault, Links, Sides, Target, Targets, Verb};
 use sim_core::{Chance, Span};
 
@@ -18,6 +19,16 @@ type Keys = Vec<(&'static str, String)>;
 impl<'v> Speaker<'v> {
     pub(crate) fn new(protocol: &dyn DynProtocol) -> Self {
         Speaker { roles: protocol.info().roles.clone() }
+    }
+
+    pub(crate) fn with_usual_roles(protocol: &dyn DynProtocol) -> Self {
+        let mut roles = vec![
+            ("leader", Target::The(Role::Leader)),
+            ("a-follower", Target::A(Role::Follower)),
+            ("followers", Target::Every(Role::Follower)),
+        ];
+        roles.extend(protocol.info().roles.iter().cloned());
+        Speaker { roles }
     }
 
     fn word(&self, target: &Target) -> Result<String, String> {
