@@ -57,6 +57,8 @@ pub struct Runner<'a> {
     /// Whether a report needs the costs of a small run.
     shows_costs: AtomicBool,
     is_compared: AtomicBool,
+    /// How much work the check of a history may take.
+    pub(crate) checker_states: u64,
 }
 
 /// Changes to the options of a protocol before it runs.
@@ -190,6 +192,7 @@ impl<'a> Runner<'a> {
             is_benchmark: false.into(),
             shows_costs: true.into(),
             is_compared: false.into(),
+            checker_states: harness::RunLimits::DEFAULT.checker_states,
         })
     }
 

@@ -119,10 +119,9 @@ fn sized_what_was_swept_grows_as_it_should() {
     let line = &growth.expect("messages")["lines"][0];
     assert_eq!(line["closed"]["formula"], "2(n - 1)");
     assert_eq!(line["closed"]["values"], serde_json::json!([4_000, 8_000]));
-    let power = line["power"][0].as_i64().expect("eight seeds");
-    assert!((1_200..1_500).contains(&power), "log 2 / log 5/3 is 1.36, and this is {power}");
-    let text = room.run("compare sizes.toml").ended(0).out;
-    assert!(text.contains("like nodes^1."), "{text}");
+    assert!(line["power"].is_null(), "two points lie on any law");
+    let text = room.run("compare sizes.toml --set sweep.nodes=[3,5,7]").ended(0).out;
+    assert!(text.contains("linear in nodes"), "{text}");
     assert!(room.read("all.html").starts_with("<!doctype html>"));
 }
 
@@ -150,9 +149,12 @@ fn protocols_that_cannot_run_the_scenario_of_their_family_get_a_note() {
 #[ignore = "`.ci/run` runs it"]
 fn long_protocols_with_the_same_service_are_compared_by_their_names() {
     let room = Room::new();
-    for names in ["raft PBFT multi-paxos", "raft bully zookeeper", "zookeeper etcd consul"] {
+    // The locks meet five situations.
+    for (names, lines) in
+        [("raft PBFT multi-paxos", 40), ("raft bully zookeeper", 45), ("zookeeper etcd consul", 56)]
+    {
         let text = room.run(&format!("compare {names} --seeds 6")).ended(0).out;
-        assert!(lines_without_fault_model(&text) <= 45, "{text}");
+        assert!(lines_without_fault_model(&text) <= lines, "{text}");
     }
     for names in [
         "zab unreplicated",
@@ -208,7 +210,9 @@ fn all_formats_have_the_same_cells_and_few_seeds_hide_no_row() {
                 );
                 continue;
             }
-            for part in [&row.label, &row.cells[0].text, &row.cells[1].text] {
+            // People get another label for the throughput if it is only the pace of the clients.
+            let label = row.label.replace("operations per second", "per second");
+            for part in [&label, &row.cells[0].text, &row.cells[1].text] {
                 rest = rest.split_once(part).expect(part).1;
             }
         }
@@ -227,7 +231,10 @@ fn all_formats_have_the_same_cells_and_few_seeds_hide_no_row() {
 fn long_writes_with_a_quorum_are_not_said_to_lack_one() {
     let all = compare("dynamo/read-write-quorums --seeds 4");
     let cells = row(&all, "write-outage.p50");
-    assert_eq!([&cells[1].notes[0], &cells[2].notes[0]], ["no quorum", "clients wait for reads"]);
+    assert_eq!(
+        [&cells[1].notes[0], &cells[2].notes[0]],
+        ["cause: no quorum", "cause: clients wait for reads"]
+    );
 }
 
 #[test]
@@ -270,7 +277,10 @@ fn long_a_sweep_gives_a_curve_for_each_contender() {
     assert_eq!(values(0), [4, 8, 16, 32].map(|n| (n - 1) * (n - 1) + n - 2));
     assert_eq!(values(1), [4, 8, 16, 32].map(|n| 2 * n));
     let load = compare("raft/slow-minority --seeds 1 --set sweep.clients.count=[4,6]");
-    assert_eq!([&load.plots[0].x.0, &load.plots[0].y.0], ["operations per second", "latency"]);
+    assert_eq!(
+        [&load.plots[0].x.0, &load.plots[0].y.0],
+        ["operations per second", "latency without faults"]
+    );
 }
 
 #[test]

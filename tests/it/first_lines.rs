@@ -23,7 +23,7 @@ fn an_outage_in_a_minority_of_the_runs_is_named() {
     let all = overview(&room.run("compare s.toml --format json").ended(0).json());
     let cell = &row(&all, "longest outage")[1];
     assert!(
-        cell.notes[0] == "no quorum" && cell.values.expect("values")[2] > 8_000_000_000,
+        cell.notes[0] == "cause: no quorum" && cell.values.expect("values")[2] > 8_000_000_000,
         "{cell:?}"
     );
 }

@@ -73,7 +73,11 @@ fn long_a_copy_ties_and_a_further_contender_changes_no_other_cell() {
         let two = compared(protocol, "", &[("a", &a), ("b", &b)]);
         let four = compared(protocol, "", &[("a", &a), ("c", &c), ("copy", &a), ("b", &b)]);
         for before in &two.tables[0].rows {
-            let after = row(&four, &before.label);
+            let mut rows = four.tables[0].rows.iter();
+            let after = &rows
+                .find(|row| (&row.group, &row.label) == (&before.group, &before.label))
+                .expect("a row")
+                .cells;
             assert_eq!([&before.cells[0], &before.cells[1]], [&after[0], &after[3]], "{protocol}");
             assert_eq!((&after[0].text, after[0].values), (&after[2].text, after[2].values));
             let is_measured = !before.measure.is_empty() && after[0].values.is_some();
@@ -103,7 +107,7 @@ fn sized_each_cell_has_the_values_of_its_runs() {
                 summary.lock().expect("a lock").push(run.clone())
             });
             let runs = summary.into_inner().expect("a lock");
-            for row in table.rows.iter().filter(|row| !row.measure.is_empty()) {
+            for row in table.rows.iter().filter(|row| !row.measure.is_empty() && !row.situation) {
                 let mut values = Vec::from_iter(runs.iter().filter_map(|run| {
                     let total = run
                         .details
@@ -197,7 +201,7 @@ const CRIPPLED: [[&str; 4]; 21] = [
         "raft",
         "raft.reads = 'log'\nclients.timeout = '50ms'",
         LOST_LEADER,
-        "unavailable.p50: no leader",
+        "unavailable.p50: election timeout",
     ],
     [
         "raft",
@@ -251,7 +255,7 @@ fn sized_a_crippled_contender_is_worse_for_its_reason() {
         let (name, notes) = wanted.split_once(": ").unwrap_or((wanted, ""));
         let [good, cell] = row(&all, name) else { panic!("two columns") };
         if cell.tone != Tone::Bad
-            || !cell.notes.join(", ").starts_with(notes)
+            || !cell.notes.join(", ").trim_start_matches("cause: ").starts_with(notes)
             || !good.notes.is_empty()
         {
             wrong.push(format!("{protocol}, {bad}: {good:?} {cell:?}"));

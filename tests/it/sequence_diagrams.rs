@@ -139,7 +139,14 @@ impl Run {
         let identity = |arrow: &Value| {
             ["sent", "to", "kind", "content", "received"].map(|key| arrow[key].clone())
         };
-        if self.arrows().iter().filter(|other| identity(other) == identity(arrow)).count() > 1 {
+
+        // One fsync can release a message together with its repetition.
+        let is_copy =
+            |it: &&Value| it["kind"] == arrow["kind"] && (it["to"] == *to || it["to"] == "peers");
+        let copies = sender["effects"].as_array().into_iter().flatten().filter(is_copy).count();
+        let allowed = if arrow["received"].is_null() { copies.max(1) } else { 1 };
+        if self.arrows().iter().filter(|other| identity(other) == identity(arrow)).count() > allowed
+        {
             return Some("it is drawn twice");
         }
         if arrow["received"].is_null() {

@@ -219,20 +219,32 @@ fn two_phase_commit_runs_the_steps_of_a_saga() {
 }
 
 #[test]
-fn each_column_is_offered_the_same_requests_despite_faults() {
+fn each_column_is_offered_the_same_mix_at_the_same_times() {
     let room = room(
-        "protocols = ['raft', 'multi-paxos', 'pbft']\nnodes = 4\nduration = '2s'
-        clients = { count = 2, load = 'register', timeout = '100ms' }
+        "protocols = ['raft', 'multi-paxos', 'pbft']\nnodes = 4\nduration = '4s'
+        clients = { count = 2, load = 'reads', interval = '20ms', timeout = '100ms' }
         faults = [{ at = '500ms', crash = 'leader', for = '500ms' }]",
     );
-    let offered = ["raft", "multi-paxos", "pbft"].map(|protocol| {
-        let all = requests(&room, &format!("s.toml --protocol {protocol}"));
-        Vec::from_iter(
-            all.into_iter().filter(|it| it.client == "c1").take(25).map(|it| it.operation),
-        )
+    let times = ["raft", "multi-paxos", "pbft"].map(|protocol| {
+        let mut all = requests(&room, &format!("s.toml --protocol {protocol}"));
+        all.truncate(400);
+        let writes = all.iter().filter(|request| request.operation.starts_with("put")).count();
+        assert!(
+            (22..58).contains(&writes),
+            "{protocol} got {writes} writes, and should get about a tenth"
+        );
+        Vec::from_iter(all.iter().map(|request| request.called))
     });
-    assert_eq!(offered[0].len(), 25);
-    assert_eq!([&offered[1], &offered[2]], [&offered[0]; 2]);
+    assert_eq!([&times[1], &times[2]], [&times[0]; 2]);
+}
+
+#[test]
+fn clients_that_wait_for_reads_at_a_slow_follower_are_the_cause() {
+    let lines = "protocols = ['raft', 'multi-paxos']\nnodes = 3\nduration = '4s'\nseeds = 6\ncosts.sync = '1ms'
+        faults = [{ at = '2s', slow-disk = { nodes = 'a-follower', factor = 1500 }, for = '2s' }]";
+    let overview = compare(lines, "");
+    let outage = &cells(&overview, "During slow-disk (a-follower)", "longest outage")[0];
+    assert_eq!(outage.notes[0], "cause: clients wait for reads");
 }
 
 #[test]
@@ -291,7 +303,8 @@ fn flexible_quorums_cost_what_their_closed_forms_say() {
             {protocol} = {{ election-timeout = '2s..3s', at.a.election-timeout = '300ms..400ms' }}
             network.sites = {{ a = 'n1 c1', b = 'n2', c = 'n3', d = 'n4', e = 'n5' }}
             [network.round-trips]
-            a = {{ b = 10, c = 20, d = 30, e = 40 }}\nb = {{ c = 40, d = 40, e = 40 }}\nc = {{ d = 40, e = 40 }}\nd.e = 40"
+            a = {{ b = 10, c = 20, d = 30, e = 40 }}
+            b = {{ c = 40, d = 40, e = 40 }}\nc = {{ d = 40, e = 40 }}\nd.e = 40"
         );
         let overview = compare(&lines, "");
         for (latency, trip) in
@@ -330,7 +343,7 @@ fn options_for_a_place_without_nodes_are_not_judged() {
             .run("run s.toml")
     };
     run("N2").ended(0);
-    assert!(run("n4").ended(3).out.contains("no node is called `n4`"));
+    assert!(run("n4").ended(3).out.contains("no run tested raft.at.n4"));
 }
 
 #[test]

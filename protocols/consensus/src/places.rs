@@ -87,14 +87,18 @@ impl Places {
         let mut known = Vec::new();
         for node in (0..settings.nodes).map(NodeId) {
             known.push(node.to_string());
-            known.extend(sites.as_ref().map(|sites| sites.site_of(node).to_owned()));
+            let site = sites.as_ref().map(|sites| sites.site_of(node).to_owned());
+            known.extend(site.filter(|site| !known.contains(site)));
         }
 
         let mut all = Vec::new();
         for name in self.0.keys() {
             if known.iter().all(|known| !known.eq_ignore_ascii_case(name)) {
-                let why = format!("no node is called `{name}`, or is at a site with this name");
-                all.push(SettingWarning::ignored("at", &why));
+                let why = format!(
+                    "no node or site is called `{name}`; write one of {}",
+                    known.join(", ")
+                );
+                all.push(SettingWarning::ignored(&format!("*.at.{name}"), &why));
             }
         }
         all

@@ -61,6 +61,8 @@ pub(super) fn legend(tables: &[Table]) -> String {
     let has_range =
         measured().any(|cell| !cell.spread.is_empty() && cell.spread != cells::ALL_RUNS);
 
+    let has_open_wait = measured().any(|cell| cell.text.starts_with('≥'));
+
     let parts = used(&[
         (measured().next().is_some(), "its median over the seeds"),
         (has_range, "its range"),
@@ -72,12 +74,14 @@ pub(super) fn legend(tables: &[Table]) -> String {
         (has_ratio(cells::LESS), "\"less\" means lower than in the first column"),
         (has_ratio("?"), "? means too few seeds (under 6) to rule out chance"),
         (cells().any(|cell| cell.text == cells::DASH), "- means not measured"),
-        (measured().any(|cell| cell.text.starts_with('≥')), "≥ means that the wait never ended"),
+        (has_open_wait, "≥ means at least, as for a wait that never ended"),
         (
             rows().any(|row| {
-                row.label == rows::CAPACITY && row.cells.iter().any(|it| it.text.starts_with('≥'))
+                !has_open_wait
+                    && row.label == rows::CAPACITY
+                    && row.cells.iter().any(|it| it.text.starts_with('≥'))
             }),
-            "a capacity with ≥ still grew with the most clients tried",
+            "≥ means at least",
         ),
         (rows().any(|row| row.label.contains(".p")), ".pN means the Nth percentile"),
     ]);

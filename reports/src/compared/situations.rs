@@ -79,8 +79,14 @@ pub(super) fn arrange(table: &mut Table, compared: &Compared, is_short: bool) ->
     let usual = Vec::from_iter(within.iter().filter(|row| Some(&*row.group) == calm).cloned());
     within.retain(|row| match (Some(&*row.group) == calm, is_short) {
         (false, false) => true,
-        (true, _) => ![OUTAGE, CLIENTS_SERVED].contains(&&*row.measure) || is_news(row, None),
-        (false, true) => is_news(row, usual.iter().find(|usual| usual.measure == row.measure)),
+        (true, _) => {
+            ![OUTAGE, CLIENTS_SERVED].contains(&&*row.measure) || is_news(row, None, false)
+        }
+        (false, true) => is_news(
+            row,
+            usual.iter().find(|usual| usual.measure == row.measure),
+            titles.contains(&(Phase::After, &row.group)),
+        ),
     });
     let is_empty = |title: &&(Phase, &str)| within.iter().all(|row| row.group != title.1);
     let same = titles
@@ -147,7 +153,7 @@ fn mark_pace(row: &mut Row, are_limits: &[bool]) {
 }
 
 /// Whether a row of a situation says more than the same row without faults.
-fn is_news(row: &Row, usual: Option<&Row>) -> bool {
+fn is_news(row: &Row, usual: Option<&Row>, is_after: bool) -> bool {
     let median = |cell: &Cell| cell.values.map(|[median, ..]| median);
     let mut cells = row.cells.iter();
     match (&*row.measure, usual) {
@@ -161,7 +167,8 @@ fn is_news(row: &Row, usual: Option<&Row>) -> bool {
         (_, Some(usual)) => {
             cells.zip(&usual.cells).any(|(cell, usual)| match (median(cell), median(usual)) {
                 (Some(own), Some(usual)) => own.max(usual) * 3 > own.min(usual) * 4,
-                (own, _) => own.is_some(),
+                // A column can meet its first fault before it has served a request.
+                (own, _) => own.is_some() && is_after,
             })
         }
     }

@@ -119,7 +119,9 @@ pub(super) fn shorten(table: &mut Table, chosen: &[String]) {
     for row in &mut table.rows {
         if row.cells.first().and_then(|cell| cell.values).is_some_and(|values| values[0] == 0) {
             for cell in &mut row.cells {
-                if cell.ratio.starts_with(MORE) && cell.values.is_some_and(|values| values[0] > 0) {
+                let shows_more =
+                    |[median, _, max]: [u64; 3]| median > 0 || row.situation && max > 0;
+                if cell.ratio.starts_with(MORE) && cell.values.is_some_and(shows_more) {
                     cell.ratio.clear();
                 }
             }

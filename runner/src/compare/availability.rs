@@ -43,7 +43,26 @@ pub(super) fn real_outages(
         {
             outage.cause = Cause::NoLeader;
         }
+        // The engine does not see the end of an fsync for which nothing waits. So the disk must be able to be so slow.
+        let is_disk_fast = case.scenario.costs.sync.to * 8 < outage.length;
+        if outage.cause == Cause::SlowSync
+            && is_disk_fast
+            && !outage.behind.contains(&FaultKind::SlowDisk)
+        {
+            outage.cause = if outage.behind == [FaultKind::Loss] {
+                Cause::LostMessages
+            } else {
+                Cause::Unknown
+            };
+        }
         correct_cause(outage, runner, case, outcome);
+
+        // Clients that all wait for reads at one bad node show nothing about the cluster.
+        if matches!(outage.cause, Cause::SlowSync | Cause::Unknown)
+            && are_all_reading(outage, outcome)
+        {
+            outage.cause = Cause::BehindReads;
+        }
         is_real_outage(outage, outcome, usual)
     });
 
@@ -102,6 +121,14 @@ fn correct_cause(outage: &mut Outage, runner: &Runner<'_>, case: &Case<'_>, outc
     if needs_no_healing && outage.end == End::WithFault {
         outage.end = End::ByItself;
     }
+}
+
+/// Whether all requests that are open in the middle of a wait are reads.
+fn are_all_reading(outage: &Outage, outcome: &Outcome) -> bool {
+    let middle = outage.since + Span(outage.length.0 / 2);
+    let calls = outcome.details.requests.calls.iter();
+    let mut open = calls.filter(|call| call.called <= middle && middle < call.ended).peekable();
+    open.peek().is_some() && open.all(|call| call.is_read)
 }
 
 /// The time after which a node gives up on a silent one.

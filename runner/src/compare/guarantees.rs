@@ -10,8 +10,9 @@ use sim_core::outcome::{Outcome, Verdict};
 use sim_core::summary::{SeedViolation, Summary};
 use std::collections::BTreeMap;
 
-/// A probe runs this many of the seeds.
+/// A probe runs this many of the seeds, in clusters up to this size.
 const RUNS: usize = 3;
+const MAX_NODES: u32 = 16;
 
 struct Fault {
     name: &'static str,
@@ -169,6 +170,10 @@ fn add_results(
 
 /// Runs a few seeds of a contender with a standard fault, and returns those in which it has occurred.
 fn probe(contender: &Contender, fault: &Fault, prober: &mut Prober<'_, '_>) -> Vec<Probed> {
+    if contender.summary.nodes.last() > Some(&MAX_NODES) {
+        return Vec::new();
+    }
+
     // Use the first form of the fault that the scenario accepts, and that occurs.
     let quarter = quarter_in_seconds(contender);
     for form in fault.forms {

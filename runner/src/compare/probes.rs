@@ -15,6 +15,8 @@ use std::ops::Range;
 
 /// Larger clusters get no probes.
 const MAX_NODES: u32 = 32;
+/// With many clients at once, a whole search of the history would take far longer than the comparison.
+const CROWDED_CHECK: u64 = 2_000;
 
 /// What probes need from their caller.
 pub trait Host: Sync {
@@ -40,7 +42,11 @@ pub fn add_extra_runs(compared: &mut Compared, runners: &[(String, Runner<'_>)],
         guarantees::add(&mut compared.guarantees, &services, contender, &mut prober);
         if services != [Service::Election] && !contender.situations.is_empty() {
             site_loss::add(contender, &mut prober);
-            contender.capacity = capacity::measure(contender, &mut prober);
+
+            // The clients of a lock take turns, so their throughput says nothing about its servers.
+            if !services.contains(&Service::Lock) {
+                contender.capacity = capacity::measure(contender, &mut prober);
+            }
         }
 
         if let Some(violation) = prober.violation {
@@ -102,10 +108,13 @@ impl Prober<'_, '_> {
             variant == contender.variant.as_ref() && subject.protocol == contender.summary.protocol
         });
         let Some((scenario, subject)) = member else { return Vec::new() };
-        let Ok(probe) = Runner::new(runner.catalogue, "", scenario, subject, &runner.planted)
+        let Ok(mut probe) = Runner::new(runner.catalogue, "", scenario, subject, &runner.planted)
         else {
             return Vec::new();
         };
+        if scenario.clients.count > runner.scenario.clients.count {
+            probe.checker_states = CROWDED_CHECK;
+        }
         probe.join_comparison();
         probe.measure("response-time");
 

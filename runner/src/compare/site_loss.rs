@@ -2,12 +2,12 @@
 
 use super::probes::{Prober, quarter_in_seconds};
 use super::situations;
-use sim_core::Span;
 use sim_core::compared::Contender;
 use sim_core::compared::median::FEWEST;
 use sim_core::compared::situation::Phase;
 use sim_core::outage::End;
 use sim_core::sites::Sites;
+use sim_core::{Span, Time};
 
 pub(super) fn add(contender: &mut Contender, prober: &mut Prober<'_, '_>) {
     let Some(sites) = Sites::of(&prober.runner.scenario.network) else { return };
@@ -24,12 +24,13 @@ pub(super) fn add(contender: &mut Contender, prober: &mut Prober<'_, '_>) {
                 if figures.phase == Phase::DuringWritten {
                     (figures.phase, figures.title) =
                         (Phase::SiteDown, format!("While {site} is down"));
+                    let end = Time::ZERO + Span::secs(3 * quarter);
                     if let Some(outage) =
-                        figures.outage.as_mut().filter(|it| it.end != End::ByItself)
+                        figures.outage.as_mut().filter(|it| it.since + it.length >= end)
                     {
                         // The site returns only because the run ends.
                         outage.end = End::Never;
-                        outage.length = outage.length.min(Span::secs(2 * quarter));
+                        outage.length = end.since(outage.since);
                     }
                     situations::add(&mut contender.situations, run.outcome.seed, figures);
                 }

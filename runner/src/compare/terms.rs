@@ -67,8 +67,11 @@ pub(super) fn work(runner: &Runner<'_>, summary: &Summary) -> Work {
     let reads =
         (total("reads") * 100).checked_div(total("ok")).filter(|_| service == Service::Store);
     let has_own_clients = protocol.info().adapter.has_blocking_clients();
-    let pace =
-        if has_own_clients { String::new() } else { super::setup::pace(summary, runner, "") };
+    let pace = if has_own_clients || summary.max_clients() == 0 {
+        String::new()
+    } else {
+        super::setup::pace(summary, runner, "")
+    };
     Work { requests, reads, pace }
 }
 

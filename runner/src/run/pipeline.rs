@@ -31,7 +31,9 @@ impl Runner<'_> {
         let first_run = FirstRun { runner: self, monitor: latch, has_ended: Cell::new(false) };
         let extras =
             Extras { course: extras.course || self.is_compared.load(Ordering::Relaxed), ..extras };
-        let mut output = self.protocol.run(&case.job(extras), &first_run);
+        let mut job = case.job(extras);
+        job.limits.checker_states = self.checker_states;
+        let mut output = self.protocol.run(&job, &first_run);
         if latch.was_cancelled() && !first_run.has_ended.get() {
             cut_short(&mut output.outcome);
         }

@@ -160,10 +160,12 @@ pub(super) fn product(runner: &Runner<'_>) -> Option<ProductSummary> {
     })
 }
 
-/// A key without a section is an option of the protocol. One that starts with a dot is at the top of the file.
+/// A key without a section, or with the section `*`, is an option of the protocol. One that starts with a dot is at the
+/// top of the file.
 fn full_key(key: &str, runner: &Runner<'_>) -> String {
     match key.split_once('.') {
         None => format!("{}.{key}", runner.protocol().name()),
+        Some(("*", nested)) => format!("{}.{nested}", runner.protocol().name()),
         Some(("", top)) => top.to_owned(),
         Some(_) => key.to_owned(),
     }

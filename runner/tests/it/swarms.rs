@@ -9,22 +9,28 @@ use std::collections::BTreeSet;
 /// Options that no swarm test changes, by protocol.
 const FIXED: &[(&str, &str)] = &[
     // tests/it/starting_states.rs varies these two.
-    ("raft", "start"),
-    ("paxos", "start"),
+    ("raft", "election-quorum start"),
+    ("multi-paxos", "election-quorum"),
+    ("paxos", "election-quorum start"),
+    ("two-phase-commit", "steps"),
+    ("own-saga", "deliveries heartbeat locks redelivery resend style takeover watchdog"),
     ("zab", "notification-interval reconnect-delay"),
-    ("etcd", "changes check-times deadline learners"),
+    ("etcd", "at changes check-times commit-quorum deadline election-quorum learners"),
     (
         "zookeeper",
         "deadline max-session-ticks min-session-ticks notification-interval reads reconnect-delay",
     ),
-    ("keeper", "changes learners lease-drift"),
-    ("etcd-recipes", "changes check-times deadline learners lease-drift"),
+    ("keeper", "at changes commit-quorum election-quorum learners lease-drift"),
+    (
+        "etcd-recipes",
+        "at changes check-times commit-quorum deadline election-quorum learners lease-drift",
+    ),
     (
         "zookeeper-recipes",
         "deadline max-session-ticks min-session-ticks notification-interval reads reconnect-delay",
     ),
     ("redis", "repl-diskless-sync-delay sentinels wait-timeout"),
-    ("lock-service", "changes learners lease-drift"),
+    ("lock-service", "at changes commit-quorum election-quorum learners lease-drift"),
     ("swim", "leave-delay reconnect"),
     (
         "consul",
@@ -32,7 +38,7 @@ const FIXED: &[(&str, &str)] = &[
          session-ttl-min wan wan-gossip-interval wan-gossip-to-the-dead",
     ),
     ("dynamo", "auto-bootstrap"),
-    ("raft-store", "changes learners"),
+    ("raft-store", "at changes commit-quorum election-quorum learners"),
 ];
 
 #[test]

@@ -145,7 +145,18 @@ fn plays_back(mut told: Scenario, ran: &RunOutput, name: &str) {
         // The longer run has more evidence for the same verdicts.
         let verdicts = |outcome: &Outcome| {
             let findings = outcome.findings.iter().cloned();
-            Vec::from_iter(findings.map(|finding| Finding { evidence: None, ..finding }))
+            let plain = |finding: Finding| match finding.reason.involved.is_of_history {
+                // A longer history can first fail at another operation.
+                true => Finding {
+                    reason: Default::default(),
+                    at: None,
+                    step: None,
+                    evidence: None,
+                    ..finding
+                },
+                false => Finding { evidence: None, ..finding },
+            };
+            Vec::from_iter(findings.map(plain))
         };
         assert_eq!(verdicts(again), verdicts(first), "{name}");
         assert_eq!(again.faults.counts, first.faults.counts, "{name}");

@@ -329,8 +329,8 @@ impl KnownTrips<'_> {
                 let trip = match trip.get_ref() {
                     DeValue::Integer(_) | DeValue::Float(_) => {
                         let millis: f64 = value(trip.clone(), found).unwrap_or_default();
-                        let why = "a round trip must be 0 to 3600000 milliseconds; write, for example, 60 or \"60ms\"";
-                        if !(0.0..=3.6e6).contains(&millis) {
+                        let why = "a round trip must be 0 to 60000 milliseconds; write, for example, 60 or \"60ms\"";
+                        if !(0.0..=6e4).contains(&millis) {
                             return Err(wrong(trip.span(), why));
                         }
                         SpanRange::exactly(sim_core::Span((millis * 1e6).round() as u64))

@@ -292,7 +292,9 @@ fn around(section: &str, load: Option<&str>, lines: &str) -> String {
             let own = [("link", "\"n1 > n2\""), ("at", "\"1s\"")].into_iter().chain(what);
             format!("{head}messages = [{{ {} }}]", inner(&own.collect::<Vec<_>>()))
         }
-        "own-saga.steps" => format!("{head}{section} = [{{ {} }}]", inner(&[("name", "\"a\"")])),
+        "own-saga.steps" | "two-phase-commit.steps" => {
+            format!("{head}{section} = [{{ {} }}]", inner(&[("name", "\"a\"")]))
+        }
         "operations" => {
             let own = [("at", "\"1s\""), ("client", "\"c1\""), ("do", "\"get x\"")];
             format!("{head}operations = [{{ {} }}]", inner(&own))

@@ -214,6 +214,15 @@ fn scenarios(app: &App, args: &Compare) -> Result<Vec<String>, String> {
         return Ok(beside_file(app, typed, file));
     }
 
+    let is_variant_of_file =
+        |name: &&String| name.rsplit_once('@').is_some_and(|(file, _)| storage::is_file(file));
+    let is_model = |name: &&String| scenario_files::only_protocol(app.catalogue, name).is_some();
+    if let Some((variant, model)) =
+        typed.iter().find(is_variant_of_file).zip(typed.iter().find(is_model))
+    {
+        return Err(format!("{model} cannot run a variant; copy {variant} into a file of its own"));
+    }
+
     // Without a protocol among them, each name is a scenario of its own.
     let is_scenario = |name: &String| scenario_files::find(app.catalogue, family(name)).is_ok();
     let is_protocol = |name: &String| {

@@ -14,8 +14,9 @@ pub(crate) fn source(
     let Some(text) = scenarios::format::with_model(&file.text, &file.scenario, protocol, catalogue)
     else {
         return Err(format!(
-            "{name} works only if the file runs unmodified programs or a built-in protocol, and \
-             has no variants; write a second scenario file instead"
+            "{name} works only if the file has no variants and runs no Maelstrom nodes; copy one \
+             variant into a file of its own, or add a variant with `protocol = \"{}\"`",
+            protocol.name()
         )
         .into());
     };

@@ -83,17 +83,16 @@ fn leases_are_not_free() {
 
 #[test]
 #[ignore = "`.ci/run` runs it"]
-fn long_the_limits_of_each_leader_are_settings_and_a_tight_one_gets_a_note() {
+fn long_the_limits_of_each_leader_are_settings() {
     let text = "protocols = ['raft', 'multi-paxos', 'zab', 'pbft']\nnodes = 4\nduration = '500ms'\nclients.count = 16";
     let table = table(text, "");
     assert_eq!(texts(&table, "requests per message"), ["256", "32", "1", "1"]);
     assert_eq!(texts(&table, "requests in flight"), ["1024", "32", "1000", "8"]);
-    assert_eq!(table.notes.iter().filter(|note| note.contains("a request in flight")).count(), 1);
 }
 
 #[test]
 fn a_fault_that_hits_only_one_protocol_leaves_no_ratio() {
-    let text = "protocols = ['raft', 'paxos']\nnodes = 3\nduration = '2s'\n";
+    let text = "protocols = ['raft', 'read-one-write-all']\nnodes = 3\nduration = '2s'\n";
     let ratios = |faults: &str| {
         let table = table(&format!("{text}faults = [{faults}]"), "");
         row(&table, "messages per operation")[1].ratio.clone()

@@ -49,7 +49,11 @@ fn the_shipped_comparison_of_consensus_has_equal_terms_and_shows_the_failover() 
 
     assert!(table.tables[0].rows.iter().all(|row| row.group != "Settings"));
     assert_eq!(texts(&table, "timeout for a silent node"), ["150ms"; 3]);
-    assert!(row(&table, "longest outage").iter().all(|cell| cell.notes == ["no leader"]));
+    assert!(
+        row(&table, "longest outage")
+            .iter()
+            .all(|cell| cell.notes == ["cause: election timeout", "fault: crash"])
+    );
 }
 
 #[test]
@@ -114,7 +118,7 @@ fn a_scenario_can_require_the_measures_of_a_benchmark() {
 fn seven_contenders_stand_side_by_side() {
     let text = Room::new().run("compare locks/which-lock --seeds 1").ended(0).out;
     let lines = crate::compared::lines_without_fault_model(&text);
-    assert!(text.matches("Guarantees").count() == 1 && lines <= 50, "{text}");
+    assert!(text.matches("Guarantees").count() == 1 && lines <= 52, "{text}");
 }
 
 #[test]

@@ -203,7 +203,7 @@ impl Log {
     /// Whether a result declines its operation, or names a leader that does not run.
     fn is_useless(&self, result: &str) -> bool {
         match Vec::from_iter(result.split(' '))[1..] {
-            ["declined"] | ["rejected,", "cannot", ..] => true,
+            ["declined"] | ["undone,", ..] | ["rejected,", "cannot", ..] => true,
             [leader, "in", _] => self
                 .nodes
                 .iter()
