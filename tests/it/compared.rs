@@ -151,7 +151,7 @@ fn long_protocols_with_the_same_service_are_compared_by_their_names() {
     let room = Room::new();
     // The locks meet five situations.
     for (names, lines) in
-        [("raft PBFT multi-paxos", 40), ("raft bully zookeeper", 45), ("zookeeper etcd consul", 56)]
+        [("raft PBFT multi-paxos", 40), ("raft bully zookeeper", 45), ("zookeeper etcd consul", 58)]
     {
         let text = room.run(&format!("compare {names} --seeds 6")).ended(0).out;
         assert!(lines_without_fault_model(&text) <= lines, "{text}");

@@ -80,7 +80,10 @@ fn long_a_copy_ties_and_a_further_contender_changes_no_other_cell() {
                 .cells;
             assert_eq!([&before.cells[0], &before.cells[1]], [&after[0], &after[3]], "{protocol}");
             assert_eq!((&after[0].text, after[0].values), (&after[2].text, after[2].values));
-            let is_measured = !before.measure.is_empty() && after[0].values.is_some();
+            // A capacity has a ratio only if its limit was found.
+            let has_limit = after[0].notes.iter().any(|note| note.starts_with("limit"));
+            let is_measured =
+                (!before.measure.is_empty() || has_limit) && after[0].values.is_some();
             assert_eq!(
                 after[2].ratio,
                 if is_measured { "~" } else { "" },

@@ -13,8 +13,10 @@ use sim_core::settings::Costs;
 
 /// Each step has this many times the clients of the one before it.
 const STEP: u32 = 4;
-/// Two steps may go up to the larger of these numbers, and further ones up to the smaller.
-const MAX_CLIENTS: [u32; 2] = [256, 1_024];
+/// The limits of a step. Some protocols and their checks need far more time for a request among many others.
+const FEW_CLIENTS: u32 = 64;
+const MANY_CLIENTS: u32 = 256;
+const MOST_CLIENTS: u32 = 1_024;
 /// A step lasts as long as this many requests of a client in the step before.
 const ROUNDS: u64 = 24;
 /// A resource is used up if it is busy for this percentage of the time.
@@ -48,8 +50,12 @@ pub(super) fn measure(contender: &Contender, prober: &mut Prober<'_, '_>) -> Opt
     let mut limit = None;
     let mut clients = scenario.clients.count * STEP;
     for index in 0.. {
-        let is_affordable = clients <= MAX_CLIENTS[0] && u64::from(clients) * ROUNDS <= budget;
-        if clients > MAX_CLIENTS[1] || index >= 2 && !is_affordable {
+        let max = match (has_costs, index) {
+            (_, 0) | (true, 1) => MOST_CLIENTS,
+            (false, 1) => FEW_CLIENTS,
+            _ => (budget / ROUNDS).min(MANY_CLIENTS.into()) as u32,
+        };
+        if clients > max {
             break;
         }
         let settings = settings(contender, prober.runner, clients, latency);
@@ -57,6 +63,11 @@ pub(super) fn measure(contender: &Contender, prober: &mut Prober<'_, '_>) -> Opt
         budget = budget.saturating_sub(run.outcome.counts.get("ok").copied().unwrap_or(0));
         let goodput = run.record.measured.get("goodput").copied().unwrap_or(0);
         latency = run.record.measured.get("latency.p50").map_or(latency, |median| Span(*median));
+
+        // Concurrent writes can make each message larger, and the next step very slow.
+        let bytes = run.record.measured.get("bytes-per-op").copied();
+        let has_grown =
+            bytes.zip(median("bytes-per-op")).is_some_and(|(now, before)| now > before * 2);
 
         let step = Step { clients, settings, run, goodput };
 
@@ -67,7 +78,7 @@ pub(super) fn measure(contender: &Contender, prober: &mut Prober<'_, '_>) -> Opt
         if best.as_ref().is_none_or(|best| best.goodput < goodput) {
             best = Some(step);
         }
-        if limit.is_some() {
+        if limit.is_some() || has_grown && !has_costs {
             break;
         }
         clients *= STEP;

@@ -118,7 +118,7 @@ fn a_scenario_can_require_the_measures_of_a_benchmark() {
 fn seven_contenders_stand_side_by_side() {
     let text = Room::new().run("compare locks/which-lock --seeds 1").ended(0).out;
     let lines = crate::compared::lines_without_fault_model(&text);
-    assert!(text.matches("Guarantees").count() == 1 && lines <= 52, "{text}");
+    assert!(text.matches("Guarantees").count() == 1 && lines <= 56, "{text}");
 }
 
 #[test]
