@@ -50,8 +50,9 @@ pub(super) fn rows(
     all
 }
 
-/// Puts the situations into the place of the rows that mix them. With `is_short`, a situation keeps only the rows in
-/// which it differs from the time without faults. Returns the titles of those that are left without any.
+/// Puts the situations into the place of the rows that mix them. A situation keeps only the rows in which it differs
+/// from the time without faults. Unless `is_short`, the rest go to the other metrics. Returns the titles of the
+/// situations that are left without rows.
 pub(super) fn arrange(table: &mut Table, compared: &Compared, is_short: bool) -> Vec<String> {
     let columns = || table.contenders.iter().map(|index| &compared.contenders[*index]);
     let titles = titles(columns());
@@ -77,17 +78,14 @@ pub(super) fn arrange(table: &mut Table, compared: &Compared, is_short: bool) ->
     }
 
     let usual = Vec::from_iter(within.iter().filter(|row| Some(&*row.group) == calm).cloned());
-    within.retain(|row| match (Some(&*row.group) == calm, is_short) {
-        (false, false) => true,
-        (true, _) => {
-            ![OUTAGE, CLIENTS_SERVED].contains(&&*row.measure) || is_news(row, None, false)
+    let is_shown = |row: &Row| {
+        if Some(&*row.group) == calm {
+            return ![OUTAGE, CLIENTS_SERVED].contains(&&*row.measure) || is_news(row, None, false);
         }
-        (false, true) => is_news(
-            row,
-            usual.iter().find(|usual| usual.measure == row.measure),
-            titles.contains(&(Phase::After, &row.group)),
-        ),
-    });
+        let usual = usual.iter().find(|usual| usual.measure == row.measure);
+        is_news(row, usual, titles.contains(&(Phase::After, &row.group)))
+    };
+    let mut others = Vec::from_iter(within.extract_if(.., |row| !is_shown(row)));
     let is_empty = |title: &&(Phase, &str)| within.iter().all(|row| row.group != title.1);
     let same = titles
         .iter()
@@ -128,6 +126,10 @@ pub(super) fn arrange(table: &mut Table, compared: &Compared, is_short: bool) ->
             (row.group, row.label) = (OTHERS.into(), format!("{} (whole run)", row.label))
         });
         table.rows.append(&mut mixed);
+        for row in &mut others {
+            (row.group, row.label) = (OTHERS.into(), format!("{}: {}", row.group, row.label));
+        }
+        table.rows.append(&mut others);
     }
 
     if let Some(index) =

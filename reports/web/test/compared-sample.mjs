@@ -260,7 +260,7 @@ export function swept() {
   data.scenarios = [{ name: "consensus/cluster-size-cost", title: "What each further node costs" }];
   data.expected = [];
   const points = [3, 5, 7, 9, 15].map((n) => [String(n), n, [2000 * n, 1900 * n, 2100 * n]]);
-  const curves = [{ name: "raft", points, power: 1000, formula: ["2(n − 1)", points.map(([, n]) => 2000 * (n - 1))] }];
+  const curves = [{ name: "raft", points, power: 1000, law: "linear in nodes", formula: ["2(n − 1)", points.map(([, n]) => 2000 * (n - 1))] }];
   data.overview.plots = [
     { key: "nodes", x: ["nodes", "count"], y: ["messages", "ratio"], curves },
     { key: "clients.count", x: ["operations per second", "ratio"], y: ["latency", "time"], curves },

@@ -173,10 +173,10 @@ describe("two contenders", () => {
 describe("five sizes", () => {
   const data = swept();
 
-  test("growth is drawn with its power and its formula", () =>
+  test("growth is drawn with its law and its formula", () =>
     look(data, async (page) => {
       await frames(page);
-      assert.match(await page.textContent("#overview #sweep"), /messages by nodes.*like nodes\^1\.0.*2\(n − 1\)/s);
+      assert.match(await page.textContent("#overview #sweep"), /messages by nodes.*linear in nodes.*2\(n − 1\)/s);
       assert.equal(await page.locator("#sweep path.formula").count(), 1);
       await page.focus("#sweep svg[role=slider]");
       await press(page, "ArrowRight");
