@@ -219,6 +219,16 @@ fn two_phase_commit_runs_the_steps_of_a_saga() {
 }
 
 #[test]
+fn a_site_of_two_phase_commit_may_have_the_name_of_a_role_of_sagas() {
+    let room = room(
+        "protocol = 'two-phase-commit'\nnodes = 3\nduration = '2s'\nclients.count = 1
+        network.sites = { orchestrator = 'n1 c1', far = 'n2 n3' }
+        network.round-trips.orchestrator.far = 10",
+    );
+    assert!(!requests(&room, "s.toml").is_empty());
+}
+
+#[test]
 fn each_column_is_offered_the_same_mix_at_the_same_times() {
     let room = room(
         "protocols = ['raft', 'multi-paxos', 'pbft']\nnodes = 4\nduration = '4s'

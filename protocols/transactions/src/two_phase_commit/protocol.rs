@@ -67,8 +67,6 @@ impl Protocol for TwoPhaseCommit {
                 ("coordinator", Target::The(Role::Leader)),
                 ("a-participant", Target::A(Role::Follower)),
                 ("participants", Target::Every(Role::Follower)),
-                ("orchestrator", Target::The(Role::Leader)),
-                ("a-service", Target::A(Role::Follower)),
                 ("a-follower", Target::A(Role::Follower)),
                 ("followers", Target::Every(Role::Follower)),
             ])
