@@ -43,6 +43,8 @@ pub(crate) struct Alarm<T> {
 pub(crate) struct Barrier {
     pub first: usize,
     pub written: u64,
+    /// Before this time, only the first effect waits, because the sync runs in the background.
+    pub blocks_from: Time,
 }
 
 /// The state that a node needs only if it writes to disk, queues events, or has a fault.

@@ -229,23 +229,65 @@ fn a_site_of_two_phase_commit_may_have_the_name_of_a_role_of_sagas() {
 }
 
 #[test]
-fn each_column_is_offered_the_same_mix_at_the_same_times() {
-    let room = room(
-        "protocols = ['raft', 'multi-paxos', 'pbft']\nnodes = 4\nduration = '4s'
-        clients = { count = 2, load = 'reads', interval = '20ms', timeout = '100ms' }
-        faults = [{ at = '500ms', crash = 'leader', for = '500ms' }]",
-    );
-    let times = ["raft", "multi-paxos", "pbft"].map(|protocol| {
-        let mut all = requests(&room, &format!("s.toml --protocol {protocol}"));
-        all.truncate(400);
-        let writes = all.iter().filter(|request| request.operation.starts_with("put")).count();
-        assert!(
-            (22..58).contains(&writes),
-            "{protocol} got {writes} writes, and should get about a tenth"
-        );
-        Vec::from_iter(all.iter().map(|request| request.called))
-    });
-    assert_eq!([&times[1], &times[2]], [&times[0]; 2]);
+fn each_column_is_offered_the_same_requests() {
+    for pace in ["interval = '20ms'", "think = '1ms..20ms'"] {
+        let room = room(&format!(
+            "protocols = ['raft', 'multi-paxos', 'pbft']\nnodes = 4\nduration = '4s'
+            clients = {{ count = 2, load = 'reads', {pace}, timeout = '100ms' }}
+            faults = [{{ at = '500ms', crash = 'leader', for = '500ms' }}]"
+        ));
+        let offered = ["raft", "multi-paxos", "pbft"].map(|protocol| {
+            let all = requests(&room, &format!("s.toml --protocol {protocol}"));
+            let own = all.into_iter().filter(|request| request.client == "c2").take(120);
+            let time = |request: &Request| pace.starts_with("interval").then_some(request.called);
+            Vec::from_iter(own.map(|request| (time(&request), request.operation)))
+        });
+        assert_eq!(offered[0].len(), 120);
+        assert_eq!([&offered[1], &offered[2]], [&offered[0]; 2], "{pace}");
+    }
+}
+
+#[test]
+fn a_leader_works_during_its_own_fsync() {
+    // With one entry on its way, each write takes a round trip of 1 ms and a follower's fsync: 1 s / 17 ms.
+    let lines =
+        "nodes = 3\nduration = '4s'\nseeds = 6\ncosts.sync = '16ms'\nnetwork.delay = '500us'
+        clients = { count = 8, load = 'register', gets = 0, timeout = '2s' }
+        raft = { batch = 1, window = 1 }";
+    let lines = format!("protocols = ['raft', 'multi-paxos']\n{lines}\nmulti-paxos.window = 1");
+    for rate in medians(&compare(&lines, ""), "Speed", "goodput") {
+        assert!((55_000..60_000).contains(&rate), "{rate}");
+    }
+    let blocked = medians(&compare(&lines, "--set raft.blocking-fsync=true"), "Speed", "goodput");
+    assert!(blocked[0] < 50_000, "{blocked:?}");
+}
+
+#[test]
+fn a_fault_at_the_orchestrator_hits_the_coordinator() {
+    let fault = "faults = [{ at = '2s', cut = 'orchestrator | rest', for = '2s' }]";
+    let overview = compare(&format!("{ORDER}\n{fault}"), "2pc");
+    assert_eq!(medians(&overview, CALM, "latency").len(), 2);
+    assert_eq!(medians(&overview, "During cut (leader | rest)", "clients served"), [0, 0]);
+}
+
+#[test]
+fn two_phase_commit_refuses_the_keys_that_only_a_saga_has() {
+    for key in ["idempotent = false", "retries = 2", "compensation = 'missing'"] {
+        let steps = format!("two-phase-commit.steps = [{{ name = 'pay', {key} }}]");
+        let room = room(&format!("protocol = 'two-phase-commit'\nnodes = 3\n{steps}"));
+        assert!(room.run("run s.toml").ended(2).err.contains("has no meaning"), "{key}");
+    }
+}
+
+#[test]
+fn a_request_that_a_fault_delays_does_not_count_before_the_fault() {
+    let lines = "protocols = ['raft', 'multi-paxos']\nnodes = 3\nduration = '4s'\nseeds = 6
+        clients = { load = 'reads', think = '50ms..100ms' }
+        faults = [{ at = '1s', crash = 'all', for = '2s' }]";
+    let overview = compare(lines, "--verbose");
+    for cell in cells(&overview, "All others", "Without faults: clients served") {
+        assert_eq!(cell.values, Some([1_000; 3]));
+    }
 }
 
 #[test]

@@ -105,13 +105,15 @@ fn run(page: &Page, with_slow: bool) {
     shell.expect(0, r#"ln -s "$CHECKOUT"/{examples,scenarios,tests} ."#);
     let numbers_vary = WITH_OTHER_NUMBERS.iter().any(|end| page.name.ends_with(end));
     let normalise = if numbers_vary { without_numbers } else { words };
+    let mut mismatches = Vec::new();
     for block in &page.blocks {
         match (block.language.as_str(), block.tag.as_str()) {
             ("", _) => panic!("this block names no language:\n{}", block.text),
             ("sh" | "console", "no-run") => {}
             ("sh" | "console", "slow") if !with_slow => {}
             ("sh" | "console", "" | "slow") => {
-                steps(block).iter().for_each(|one| step(&shell, one, normalise))
+                mismatches
+                    .extend(steps(block).iter().filter_map(|one| step(&shell, one, normalise)));
             }
             ("sh" | "console", tag) => panic!("`{tag}` is neither `slow` nor `no-run`"),
             (_, "") => {
@@ -121,9 +123,15 @@ fn run(page: &Page, with_slow: bool) {
             (_, file) => shell.write(file, &block.text),
         }
     }
+    assert!(mismatches.is_empty(), "{}", mismatches.concat());
 }
 
-fn step(shell: &Shell, Step { command, shown, input }: &Step<'_>, normalise: Normalise) {
+/// Runs a command, and says how the page differs from its output.
+fn step(
+    shell: &Shell,
+    Step { command, shown, input }: &Step<'_>,
+    normalise: Normalise,
+) -> Option<String> {
     let code =
         command.rsplit_once("exit code ").map_or(0, |(_, code)| code.parse().expect("a code"));
     // The directory, the variables and the aliases of one command are those of the next.
@@ -136,9 +144,8 @@ fn step(shell: &Shell, Step { command, shown, input }: &Step<'_>, normalise: Nor
     shell.write(".input", input);
     let printed =
         shell.expect(code, &format!("shopt -s expand_aliases; exec < \"$INPUT\"\n{script}"));
-    if let Some(mismatch) = mismatch(shown, &printed, normalise) {
-        panic!("{command}\n{mismatch}\nIt prints:\n{printed}");
-    }
+    let mismatch = mismatch(shown, &printed, normalise)?;
+    Some(format!("======== {command}\n{mismatch}\nIt prints:\n{printed}\n========\n"))
 }
 
 /// Says how the shown lines differ from the printed ones. A page shows whole lines, so that the reader's screen looks

@@ -1,6 +1,6 @@
 //! Clients that send one operation after another, at the pace that their settings define.
 
-use super::{Agenda, Caller, Ended, Patience, Sends};
+use super::{Agenda, Caller, Draws, Ended, Patience, Sends};
 use serde::Serialize;
 use sim_core::process::Data;
 use sim_core::{
@@ -52,6 +52,7 @@ pub struct Paced<W: Workload> {
     caller: Caller<W::Service>,
     invoked: u32,
     workload: W,
+    draws: Draws,
     /// A fixed list of operations, which replaces those of the workload.
     agenda: Option<Agenda<W::Service>>,
 }
@@ -75,6 +76,7 @@ impl<W: Workload> Client for Paced<W> {
             caller: Caller::new(Patience::of(settings)),
             invoked: 0,
             workload: W::new(&settings.load, index, count),
+            draws: Draws::default(),
             agenda: Agenda::of(settings, index),
         }
     }
@@ -82,6 +84,7 @@ impl<W: Workload> Client for Paced<W> {
     /// The first operation starts after a random part of the first pause, so that clients do not stay in step unless
     /// the load asks for it.
     fn start(&mut self, ctx: &mut ClientContext<W::Service>) {
+        self.draws = Draws::new(ctx);
         if let Some(agenda) = &mut self.agenda {
             agenda.start(ctx);
             return self.wait_for_next(ctx);
@@ -115,11 +118,14 @@ impl<W: Workload> Client for Paced<W> {
 
     fn on_timer(&mut self, timer: u32, ctx: &mut ClientContext<W::Service>) {
         if timer == NEXT {
-            self.invoked += 1;
             let op = match &mut self.agenda {
                 Some(agenda) => agenda.take(ctx),
-                None => Some(self.workload.next(ctx)),
+                None => {
+                    *ctx.rng() = self.draws.of_operation(self.invoked);
+                    Some(self.workload.next(ctx))
+                }
             };
+            self.invoked += 1;
             if let Some(mut op) = op {
                 self.workload.prepare(&mut op, ctx);
                 let sends = self.workload.sends(&op);
@@ -156,8 +162,8 @@ impl<W: Workload> Paced<W> {
     fn on_end(&mut self, ended: Ended<W::Service>, ctx: &mut ClientContext<W::Service>) {
         self.workload.learn(ended);
         if self.settings.interval.is_none() {
-            let pause = self.settings.think.draw(ctx.rng()).max(Span::micros(1));
-            self.next_after(pause, ctx);
+            let pause = self.draws.pause_before(self.invoked, self.settings.think);
+            self.next_after(pause.max(Span::micros(1)), ctx);
         }
     }
 }

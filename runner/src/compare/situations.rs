@@ -187,7 +187,10 @@ fn add_call(call: &Call, usual: Span, parts: &mut [Part], sums: &mut [Sums]) {
 
         if call.ended.0 > start.0.midpoint(end.0) {
             progress.is_served[kind] |= is_served && call.ended <= end;
-            progress.has_suffered[kind] |= latency > usual || !is_served && call.fate != Fate::Open;
+
+            // What happens to a request after the period is due to the next one.
+            let has_failed = !is_served && call.fate != Fate::Open && call.ended <= end;
+            progress.has_suffered[kind] |= has_failed || call.ended.min(end) - call.called > usual;
         }
         if !is_served || call.ended > end {
             continue;

@@ -24,6 +24,8 @@ const EQUALS: [(&str, &str); 3] = [("freeze", "pause"), ("stop", "crash"), ("kil
 /// The options of a user's saga, and those with the same meaning in two-phase commit.
 const OF_STEPS: [(&str, &str); 3] =
     [("steps", "steps"), ("step-timeout", "give-up"), ("resend", "retry")];
+/// The keys of a step that describe its work. The others say how a saga repeats or undoes it.
+const OF_WORK: [&str; 6] = ["name", "service", "duration", "refusal", "parallel", "kind"];
 
 /// Rewrites the text of a scenario for another protocol. None if it has variants, or if its nodes count from zero.
 pub fn with_model(
@@ -89,6 +91,13 @@ fn adapt_to_other_model(
         table.entry(entry.name()).or_insert(options.into());
     }
 
+    let own = scenario.subjects.first().and_then(|subject| catalogue.get(&subject.protocol));
+    for key in ["faults", "nemesis"] {
+        if let Some((faults, own)) = table.get_mut(key).zip(own) {
+            rename_roles(faults, &other_roles(own, entry));
+        }
+    }
+
     // Another service has requests of its own, at the same pace.
     if scenario.clients.load.as_deref().is_some_and(|load| !entry.info().loads.contains(&load)) {
         clients.retain(|key, _| super::clients::OWN.contains(&key) && key != "load");
@@ -113,7 +122,47 @@ fn same_steps(scenario: &Scenario, catalogue: Catalogue, model: &dyn DynProtocol
         let key = if known.contains_key(first) { first } else { second };
         same.extend(value.and_then(|value| Some((key.to_owned(), Value::try_from(value).ok()?))));
     }
+
+    let steps = same.get_mut("steps").and_then(Value::as_array_mut).into_iter().flatten();
+    for step in steps.filter_map(Value::as_table_mut) {
+        step.retain(|key, value| OF_WORK.contains(&key) || value.as_str() == Some("not-needed"));
+    }
     same
+}
+
+/// The roles that the model has under another name, such as a saga's `orchestrator`.
+fn other_roles(
+    own: &dyn DynProtocol,
+    model: &dyn DynProtocol,
+) -> Vec<(&'static str, &'static str)> {
+    let known = &model.info().roles;
+    let mut names = Vec::new();
+    for (name, target) in &own.info().roles {
+        if known.iter().all(|(other, _)| other != name) {
+            let equal = known.iter().find(|(_, other)| other == target);
+            names.extend(equal.map(|(other, _)| (*name, *other)));
+        }
+    }
+    names
+}
+
+/// Replaces whole words in all texts of a value, because a role can be a part of a text: `"orchestrator | rest"`.
+fn rename_roles(value: &mut Value, names: &[(&str, &str)]) {
+    match value {
+        Value::Array(items) => items.iter_mut().for_each(|item| rename_roles(item, names)),
+        Value::Table(table) => table.iter_mut().for_each(|(_, item)| rename_roles(item, names)),
+        Value::String(text) => {
+            let is_separator = |sign: char| sign.is_whitespace() || "|,".contains(sign);
+            let mut renamed = String::new();
+            for part in text.split_inclusive(is_separator) {
+                let word = part.trim_end_matches(is_separator);
+                renamed += names.iter().find(|(old, _)| *old == word).map_or(word, |(_, new)| new);
+                renamed += &part[word.len()..];
+            }
+            *text = renamed;
+        }
+        _ => {}
+    }
 }
 
 /// Replaces the faults of real servers by their equals in a model.

@@ -238,6 +238,7 @@ pub struct Abilities<P: Process> {
     pub(crate) resets: Resets<P>,
     pub(crate) can_lead: fn(&P) -> bool,
     pub(crate) goes_ahead_of_disk: fn(&P, &P::Message) -> bool,
+    pub(crate) syncs_in_background: fn(&P, &P::Message) -> Option<Span>,
     pub(crate) cuts_power: fn(&P::Message) -> Option<Span>,
     #[doc(hidden)]
     pub election_timer: Option<ElectionTimer<P>>,
@@ -252,6 +253,7 @@ impl<P: Process> Abilities<P> {
         resets: |_| Vec::new(),
         can_lead: |_| true,
         goes_ahead_of_disk: |_, _| false,
+        syncs_in_background: |_, _| None,
         cuts_power: |_| None,
         election_timer: None,
     };
@@ -294,6 +296,12 @@ impl<P: Process> Abilities<P> {
     /// the process requested before it sent them. Only messages that do not depend on these writes may go ahead.
     pub const fn goes_ahead_of_disk(self, goes_ahead: fn(&P, &P::Message) -> bool) -> Self {
         Abilities { goes_ahead_of_disk: goes_ahead, ..self }
+    }
+
+    /// If a node sends itself this message directly after a sync, only the message waits for that sync. If the sync
+    /// takes longer than the returned time, all else waits too, so that a node with a hanging disk falls silent.
+    pub const fn syncs_in_background(self, at_most: fn(&P, &P::Message) -> Option<Span>) -> Self {
+        Abilities { syncs_in_background: at_most, ..self }
     }
 
     /// For a power switch: how long a message cuts the power of its one receiver. The receiver crashes when the message

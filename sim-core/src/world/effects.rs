@@ -15,6 +15,7 @@ use crate::process::{NodeId, Process};
 use crate::service::Service;
 use crate::settings::Transport;
 use crate::time::{Span, Time};
+use std::ops::Range;
 
 /// The first timers of a node keep their indices, because they are usually set again.
 const LASTING_TIMERS: usize = 8;
@@ -197,10 +198,17 @@ impl<P: Process> World<P> {
     /// Separates effects that happen now from those that wait for a sync. Writes and timers never wait, because
     /// they stay inside the node. Everything that leaves the node waits.
     fn hold(&mut self, machine: Machine, effects: &mut Vec<Effect<P>>) {
+        let (now, me) = (self.env.now, self.nodes.identity(machine));
         let node = &mut self.nodes.list[machine as usize];
         let process = &node.process;
         let extras = node.extras.get_or_insert_with(NodeExtras::new);
         extras.newly_held = extras.held.len();
+        let background = |after_sync: Option<&Effect<P>>| match (process, after_sync) {
+            (Some(process), Some(Effect::Send { to: Target::One(to), message })) if *to == me => {
+                (P::ABILITIES.syncs_in_background)(process, message)
+            }
+            _ => None,
+        };
         let goes_ahead = |message: &P::Message| {
             process
                 .as_ref()
@@ -211,12 +219,17 @@ impl<P: Process> World<P> {
         // happen now, and `written` the writes to the disk so far.
         let mut written = extras.disk.written();
         let mut ready = 0;
+        let mut is_blocked = extras.barriers.iter().any(|barrier| barrier.blocks_from <= now);
         for index in 0..effects.len() {
             let may_wait = match &effects[index] {
                 // A sync becomes a barrier, unless the disk already has all writes.
                 Effect::Sync => {
                     if written > extras.disk.acknowledged() {
-                        extras.barriers.push(Barrier { first: extras.held.len(), written });
+                        let first = extras.held.len();
+                        let blocks_from =
+                            now + background(effects.get(index + 1)).unwrap_or_default();
+                        extras.barriers.push(Barrier { first, written, blocks_from });
+                        is_blocked |= blocks_from == now;
                     }
                     false
                 }
@@ -233,7 +246,9 @@ impl<P: Process> World<P> {
 
             // Behind a barrier, the effect moves to the held ones. `Effect::Sync` only fills its place until the list
             // is truncated.
-            if may_wait && !extras.barriers.is_empty() {
+            let is_first =
+                extras.barriers.last().is_some_and(|last| last.first == extras.held.len());
+            if may_wait && (is_blocked || is_first) {
                 extras.held.push(std::mem::replace(&mut effects[index], Effect::Sync));
                 continue;
             }
@@ -300,14 +315,18 @@ impl<P: Process> World<P> {
         event: u64,
         observer: &mut dyn Observer<P>,
     ) {
-        // Take the effects up to the first barrier that still stands.
+        // Take the effects that no remaining barrier holds.
         let extras = self.nodes.list[machine as usize].extras();
         let mut ready = std::mem::take(&mut self.spare);
-        match lift_barriers(&mut extras.barriers, extras.disk.acknowledged()) {
-            None => std::mem::swap(&mut ready, &mut extras.held),
-            Some(free) => extras.held.drain(..free).for_each(|effect| ready.push(effect)),
+        let acknowledged = extras.disk.acknowledged();
+        let waits = lift_barriers(&mut extras.barriers, acknowledged);
+        if waits {
+            for free in take_free(&mut extras.barriers, extras.held.len(), self.env.now) {
+                extras.held.drain(free).for_each(|effect| ready.push(effect));
+            }
+        } else {
+            std::mem::swap(&mut ready, &mut extras.held);
         }
-        let waits = !extras.barriers.is_empty();
 
         if !ready.is_empty() {
             self.release(machine, event, Cause::Synced, self.env.now, &mut ready, observer);
@@ -533,12 +552,32 @@ impl<P: Process> World<P> {
     }
 }
 
-/// Removes the barriers whose writes are on disk. Returns how many held effects are free now, or none if all are.
-fn lift_barriers(barriers: &mut Vec<Barrier>, acknowledged: u64) -> Option<usize> {
+/// Removes the barriers whose writes are on disk. Returns whether any remains.
+fn lift_barriers(barriers: &mut Vec<Barrier>, acknowledged: u64) -> bool {
     barriers.retain(|barrier| barrier.written > acknowledged);
-    let free = barriers.first()?.first;
-    barriers.iter_mut().for_each(|barrier| barrier.first -= free);
-    Some(free)
+    !barriers.is_empty()
+}
+
+/// The ranges of the `held` effects that are free: all before the first barrier that blocks, apart from the messages
+/// that wait for a sync in the background. Each range, and each barrier afterwards, counts without the earlier ranges.
+#[inline(never)]
+fn take_free(barriers: &mut [Barrier], held: usize, now: Time) -> Vec<Range<usize>> {
+    let mut free = Vec::new();
+    let (mut taken, mut is_blocked) = (0, false);
+    for (kept, barrier) in barriers.iter_mut().enumerate() {
+        barrier.first -= taken;
+        if !is_blocked {
+            free.push(kept..barrier.first);
+            taken += barrier.first - kept;
+            barrier.first = kept;
+            is_blocked = barrier.blocks_from <= now;
+        }
+    }
+
+    if !is_blocked {
+        free.push(barriers.len()..held - taken);
+    }
+    free
 }
 
 /// What to do when a timer's entry in the queue is due.

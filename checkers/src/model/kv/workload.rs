@@ -1,6 +1,6 @@
 //! The client of a key-value store: which operations it starts, and when. The [`Caller`] sends the requests.
 
-use crate::client::{Agenda, Caller, Ended, Patience, Sends};
+use crate::client::{Agenda, Caller, Draws, Ended, Patience, Sends};
 use crate::model::kv::{Kv, KvLoad, KvOp, KvReply, MEMBERS, Recipe};
 use serde::Serialize;
 use sim_core::{
@@ -22,6 +22,7 @@ pub struct KvClient {
     /// By first key: how many full lists the client has left behind.
     full: VecMap<u32, u32>,
     debit: Debit,
+    draws: Draws,
     /// A fixed list of operations, which replaces random ones.
     agenda: Option<Agenda<Kv>>,
 }
@@ -71,12 +72,14 @@ impl Client for KvClient {
             known: BTreeMap::new(),
             full: VecMap::new(),
             debit: Debit::Look,
+            draws: Draws::default(),
             agenda: Agenda::of(settings, index),
         }
     }
 
     /// The first operation starts after a random part of the first pause, so that clients do not stay in step.
     fn start(&mut self, ctx: &mut ClientContext<Kv>) {
+        self.draws = Draws::new(ctx);
         if let Some(agenda) = &mut self.agenda {
             agenda.start(ctx);
             return self.wait_for_next(ctx);
@@ -183,6 +186,7 @@ impl KvClient {
         if self.is_over(ctx.now()) || waits {
             return;
         }
+        *ctx.rng() = self.draws.of_operation(self.invoked);
         let op = match self.settings.load.recipe {
             Recipe::Mixed => self.draw(ctx),
             Recipe::Debits => self.debit_step(),
@@ -205,8 +209,7 @@ impl KvClient {
             Recipe::Debits => self.debit_ended(&ended, ctx),
         }
         if self.settings.interval.is_none() {
-            let pause = self.settings.think.draw(ctx.rng());
-            match pause {
+            match self.draws.pause_before(self.invoked, self.settings.think) {
                 Span::ZERO if self.is_next_due(ctx.now()) => self.invoke(ctx),
                 pause => self.next_after(pause, ctx),
             }

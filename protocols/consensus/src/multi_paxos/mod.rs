@@ -168,11 +168,19 @@ impl<S: Service> Process for MultiPaxos<S> {
         .log("command", words::log_end)
         .phrases(words::phrases())
         .purpose(Message::purpose);
-    const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT.election_timer(|server| {
-        // A lease relies on followers that do not time out early.
-        let may_start = server.role != Role::Leader && server.config.reads != config::Reads::Lease;
-        may_start.then(|| (Timer::Election, server.config.election_timeout.to * 2))
-    });
+    const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT
+        // Only the vote of the leader's own acceptor depends on its disk.
+        .syncs_in_background(|server, message| {
+            let is_vote =
+                matches!(message, Message::Accepted { .. } | Message::AcceptedBatch { .. });
+            is_vote.then_some(server.config.election_timeout.from)
+        })
+        .election_timer(|server| {
+            // A lease relies on followers that do not time out early.
+            let may_start =
+                server.role != Role::Leader && server.config.reads != config::Reads::Lease;
+            may_start.then(|| (Timer::Election, server.config.election_timeout.to * 2))
+        });
 
     fn boot(config: &Config, disk: &[Record<S>], ctx: &mut Context<Self>) -> Self {
         let mut server = MultiPaxos::new(config, ctx);

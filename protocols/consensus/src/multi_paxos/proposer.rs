@@ -456,7 +456,7 @@ impl<S: Service> MultiPaxos<S> {
         let acceptors = self.acceptors_of(self.executed + 1);
         let answering: NodeSet = acceptors.iter().filter(heard).collect();
         if !self.config.quorums().commit().is_met(*acceptors, answering) {
-            narrate!(ctx, Refusal, "steps down, because no majority has responded in time");
+            narrate!(ctx, Refusal, "steps down, because no quorum has responded in time");
             return self.yield_to(None, ctx);
         }
 

@@ -21,9 +21,12 @@ pub struct Config {
     pub election_timeout: SpanRange = SpanRange::millis(150, 300),
     /// Time between two heartbeats of the leader.
     pub heartbeat: Span = Span::millis(50),
-    /// If true, heartbeats wait until everything that the leader wrote before is on disk. A leader with a hanging
-    /// disk then falls silent, and another server is elected. If false, its heartbeats go on: it stays the leader,
-    /// and writes fail until the disk responds again.
+    /// If true, all that a leader sends waits for its earlier fsyncs, as in etcd 3.4. If false, it waits only for an
+    /// fsync that takes longer than the shortest election timeout (Ongaro's thesis, section 10.2.1).
+    pub blocking_fsync: bool = false,
+    /// If true, heartbeats wait for the disk like other messages. A leader with a hanging disk then falls silent, and
+    /// another server is elected. If false, its heartbeats go on: it stays the leader, and writes fail until the disk
+    /// responds again.
     pub heartbeats_wait_for_disk: bool = true,
     /// How reads are served. `log`: as log entries, like writes. `read-index`: by any server, after the leader has
     /// confirmed that it still leads. `follower-read-index`: the same, but the leader sends clients to a follower.

@@ -84,8 +84,8 @@ use replication::Progress;
 use serde::Serialize;
 use sim_core::drive::replay::stable_hash;
 use sim_core::{
-    Abilities, Context, Fact, NodeId, NodeSet, Process, Reporting, Request, Service, Time, Wording,
-    narrate,
+    Abilities, Context, Fact, NodeId, NodeSet, Process, Reporting, Request, Service, Span, Time,
+    Wording, narrate,
 };
 use snapshot::{Incoming, Snapshot};
 use std::sync::Arc;
@@ -171,6 +171,7 @@ impl<S: Service> Process for Raft<S> {
         .changes_members()
         .hands_over()
         .election_timer(Self::election_timer)
+        .syncs_in_background(syncs_in_background)
         .goes_ahead_of_disk(goes_ahead_of_disk);
 
     fn boot(config: &Config, disk: &[Record<S>], ctx: &mut Context<Self>) -> Self {
@@ -266,6 +267,12 @@ fn elects<S: Service>(message: &Message<S>) -> bool {
             | Message::Vote { .. }
             | Message::TimeoutNow { .. }
     )
+}
+
+/// Only a leader's own vote for an entry depends on its disk (thesis, section 10.2.1).
+fn syncs_in_background<S: Service>(raft: &Raft<S>, message: &Message<S>) -> Option<Span> {
+    let is_own_entry = matches!(message, Message::OwnSync { .. });
+    (is_own_entry && !raft.config.blocking_fsync).then_some(raft.config.election_timeout.from)
 }
 
 /// A heartbeat mentions only the term and entries that are known to be on disk.

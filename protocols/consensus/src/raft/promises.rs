@@ -9,7 +9,7 @@ pub(super) use crate::properties::*;
 pub(super) use checkers::properties::CHANGE_OVER;
 
 pub(super) const ELECTION_SAFETY: Property =
-    Property::safety("election-safety", "each term has at most one leader, elected by a majority");
+    Property::safety("election-safety", "each term has at most one leader, elected by a quorum");
 pub(super) const LEADER_APPEND_ONLY: Property =
     Property::safety("leader-append-only", "while a server leads, its log only grows");
 pub(super) const LOG_MATCHING: Property =
@@ -40,13 +40,13 @@ pub(super) const COMMITMENT: Property =
     Property::safety("commitment", "an entry is committed only after a quorum has stored it");
 pub(super) const READ_CONFIRMATION: Property = Property::safety(
     "read-confirmation",
-    "before a read, a majority confirms that the leader still leads",
+    "before a read, a quorum confirms that the leader still leads",
 );
 pub(super) const BOUNDED_WAIT: Property =
     Property::safety("bounded-wait", "a stalled leadership transfer ends, and writes resume");
 pub(super) const LEADER_STICKINESS: Property = Property::safety(
     "leader-stickiness",
-    "other servers do not depose a leader that reaches a majority",
+    "other servers do not depose a leader that reaches a quorum",
 );
 
 /// The longest time that a live majority needs to complete a retried request after all faults have healed, if a message

@@ -165,7 +165,7 @@ impl<S: Service> Raft<S> {
     }
 
     /// Syncs the leader's new entries. It may count itself only after the sync, so it sends itself a message, which
-    /// waits for the sync like all others. A busy leader syncs in batches, just as it sends to a follower. Entries that
+    /// waits for the sync. A busy leader syncs in batches, just as it sends to a follower. Entries that
     /// still wait when it is deposed are synced with its next term, before it answers another leader.
     fn sync_own_log(&mut self, ctx: &mut Context<Self>) {
         let index = self.log.last_index();

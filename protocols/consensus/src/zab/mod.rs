@@ -169,6 +169,11 @@ impl<S: Service> Process for Zab<S> {
     const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT
         .has_connections(|config| config.resets)
         .resets(resets)
+        // A leader logs its proposals in a thread of its own (`SyncRequestProcessor`).
+        .syncs_in_background(|zab, message| {
+            let is_proposal = matches!(message, Message::Logged { zxid } if zxid.counter() > 0);
+            is_proposal.then_some(zab.config.tick)
+        })
         .goes_ahead_of_disk(goes_ahead_of_disk);
 
     fn boot(config: &Config, disk: &[Record<S>], ctx: &mut Context<Self>) -> Self {

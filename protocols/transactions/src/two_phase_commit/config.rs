@@ -42,8 +42,8 @@ pub struct Config {
     /// Maximum number of client sessions that a node keeps to detect retried requests. If there are more, the least
     /// recently used session expires.
     pub sessions: u32 = 1_000,
-    /// The steps that each request runs instead of a transaction of the bank, written as for `own-saga`. `give-up` then
-    /// limits each step. Keys about retries and compensations have no effect. Default: none.
+    /// The steps that each request runs instead of a transaction of the bank, written as for `own-saga` but without
+    /// the keys about retries and compensations. `give-up` then limits each step. Default: none.
     pub steps: Vec<OwnStep> = Vec::new(),
     /// Planted bugs to switch on, to see whether the checks catch them. `splitbrain list bugs` lists them.
     pub bugs: Vec<Bug> = Vec::new(),
@@ -95,5 +95,6 @@ impl Config {
             let listed = Listed { steps: self.steps.clone(), ..Listed::default() };
             listed.complaint().filter(|_| !self.steps.is_empty())
         })
+        .or_else(|| self.steps.iter().find_map(super::orders::complaint))
     }
 }

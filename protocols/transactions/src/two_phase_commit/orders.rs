@@ -8,9 +8,25 @@ use super::config::Config;
 use super::coordinator::{Coordinator, Phase, Site, Stage as SiteStage};
 use super::message::Tx;
 use super::participant::{Participant, Stage};
-use crate::saga::design::{Compensation, Outline};
+use crate::saga::design::{Compensation, Outline, OwnStep};
 use checkers::model::bank::{Step, Task};
 use sim_core::{Chance, NodeId, Span, narrate};
+
+/// Refuses a key that only a saga needs, because a run without its effect would seem to have tested it.
+pub(super) fn complaint(step: &OwnStep) -> Option<String> {
+    let keys = [
+        ("idempotent", !step.idempotent),
+        ("compensation", step.compensation.is_weak()),
+        ("retries", step.retries.is_some()),
+        ("accepts-late", step.accepts_late),
+        ("outbox", !step.outbox),
+    ];
+    let (key, _) = keys.iter().find(|(_, is_set)| *is_set)?;
+    Some(format!(
+        "a step of two-phase commit takes effect only at the commit, so `{key}` has no meaning; remove it from \"{}\"",
+        step.name
+    ))
+}
 
 impl Config {
     /// The steps as the clients send them, each with the probability of its refusal.
