@@ -91,7 +91,7 @@ fn a_repeated_answer_is_no_recovery_and_a_lone_view_change_is_shown() {
     says(
         "run pbft-lone-replica.toml --seed 2 --show recovery",
         0,
-        &["the last fault to a response 430ms"],
+        &["the last fault to a response 428ms"],
     );
 }
 

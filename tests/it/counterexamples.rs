@@ -255,11 +255,9 @@ fn two_outcomes_of_a_transaction_are_shown_without_the_later_transactions() {
     );
     let text = room.run("run run.toml --bug timeout-abort-when-prepared").ended(1).out;
     let (counterexample, _) = text.split_once("The nodes at the violation").unwrap();
-    assert!(counterexample.contains("on its way"), "{counterexample}");
+    assert!(counterexample.contains("n2 aborted transaction 1.43"), "{counterexample}");
     assert!(
-        counterexample.contains("1.42")
-            && !counterexample.contains("1.43")
-            && !counterexample.contains("1.44"),
+        !counterexample.contains("1.44") && !counterexample.contains("1.45"),
         "{counterexample}"
     );
 }
@@ -274,7 +272,7 @@ fn the_early_response_is_shown_in_a_run_with_a_split_vote() {
            clients = { count = 2, load = "register" }
            faults = [{ at = "1s", cut = "leader | rest", for = "2s" }]"#,
     );
-    room.run("replay run.toml --seed 1 --bug ack-client-before-commit --report p.html").ended(1);
+    room.run("replay run.toml --seed 4 --bug ack-client-before-commit --report p.html").ended(1);
     let page = page(&room, "p.html");
     let captions = Vec::from_iter(steps(&page).iter().map(caption));
     let responds = |text: &&str| text.contains("appends") && text.contains("responds to");

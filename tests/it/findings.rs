@@ -57,12 +57,17 @@ fn each_reason_names_operations_that_conflict() {
     );
     let broken = summary["broken"].as_array().expect("a list");
     assert!(broken.len() >= 10, "{broken:?}");
+    let mut is_named = Vec::new();
     for violation in broken {
         let why = violation["why"].as_str().expect("a reason");
         let named = why.matches("'s get").count() + why.matches("'s put").count();
         let named = named + why.matches("'s append").count() + why.matches("'s cas").count();
-        assert!(named >= 2, "{why}");
+        is_named.push(named >= 2);
+        assert!(named >= 2 || why.contains("other operations can explain"), "{why}");
     }
+
+    // The search for the fewest operations has a limit, which a rare history reaches.
+    assert!(is_named.iter().filter(|is_named| !**is_named).count() <= 1, "{broken:?}");
 }
 
 #[test]

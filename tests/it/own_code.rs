@@ -98,5 +98,6 @@ fn a_swarm_can_keep_all_nodes() {
 fn many_reads_come_with_short_holds() {
     let holds =
         |keys| faults(keys).iter().filter(|one| matches!(one.fault, Fault::Hold { .. })).count();
-    assert!(holds("clients.gets = 30") > holds("") + 1_000);
+    let (many, usual) = (holds("clients.gets = 30"), holds(""));
+    assert!(many > usual + 1_000, "{many} and {usual}");
 }

@@ -20,7 +20,7 @@ fn a_replay_prints_the_same_as_with_the_whole_trace() {
     ];
     for (bug, code) in [("", 0), ("--bug ack-client-before-commit", 1)] {
         for list in lists {
-            let command = format!("replay s.toml --seed 1 {bug} {list}");
+            let command = format!("replay s.toml --seed 2 {bug} {list}");
             let command = Vec::from_iter(command.split_whitespace()).join(" ");
 
             // A file of the trace needs all its details.

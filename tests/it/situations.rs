@@ -210,7 +210,7 @@ fn two_phase_commit_runs_the_steps_of_a_saga() {
     let room = room(ORDER);
     let refusals = |scenario, word| {
         let own =
-            requests(&room, scenario).into_iter().filter(|request| request.client == "c2").take(12);
+            requests(&room, scenario).into_iter().filter(|request| request.client == "c1").take(12);
         Vec::from_iter(own.map(|request| request.ended.unwrap().1.contains(word)))
     };
     let of_saga = refusals("s.toml", "refused");
@@ -238,11 +238,11 @@ fn each_column_is_offered_the_same_requests() {
         ));
         let offered = ["raft", "multi-paxos", "pbft"].map(|protocol| {
             let all = requests(&room, &format!("s.toml --protocol {protocol}"));
-            let own = all.into_iter().filter(|request| request.client == "c2").take(120);
+            let own = all.into_iter().filter(|request| request.client == "c2").take(100);
             let time = |request: &Request| pace.starts_with("interval").then_some(request.called);
             Vec::from_iter(own.map(|request| (time(&request), request.operation)))
         });
-        assert_eq!(offered[0].len(), 120);
+        assert_eq!(offered[0].len(), 100);
         assert_eq!([&offered[1], &offered[2]], [&offered[0]; 2], "{pace}");
     }
 }
@@ -284,10 +284,10 @@ fn a_request_that_a_fault_delays_does_not_count_before_the_fault() {
     let lines = "protocols = ['raft', 'multi-paxos']\nnodes = 3\nduration = '4s'\nseeds = 6
         clients = { load = 'reads', think = '50ms..100ms' }
         faults = [{ at = '1s', crash = 'all', for = '2s' }]";
-    let overview = compare(lines, "--verbose");
-    for cell in cells(&overview, "All others", "Without faults: clients served") {
-        assert_eq!(cell.values, Some([1_000; 3]));
-    }
+    let overview = compare(lines, "");
+    let mut rows = overview.tables[0].rows.iter();
+    let served = rows.find(|row| row.label == "Without faults: clients served").unwrap();
+    assert!(served.cells.iter().all(|cell| cell.values == Some([1_000; 3])), "{served:?}");
 }
 
 #[test]

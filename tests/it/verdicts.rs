@@ -241,7 +241,7 @@ fn a_store_that_only_reads_or_only_writes_is_not_live() {
         says(&scenario, 0, &["- the cluster never served clients again (only 2 of 3"]);
     }
     // The leader cannot write, but answers reads and keeps its followers from electing another one.
-    let stuck = "protocol = 'raft'\nraft = { reads = 'local', heartbeats-wait-for-disk = false }
+    let stuck = "protocol = 'raft'\nraft = { reads = 'local', heartbeats-wait-for-disk = false, blocking-fsync = true }
         operations = [{ at = '3.1s', client = 'c1', do = 'put x 1' }, { at = '3.1s', client = 'c2', do = 'get x' }]
         faults = [{ at = '1s', full-disk = 'leader', for = 'forever' }]";
     says(stuck, 1, &["no new write succeeded within"]);
@@ -278,7 +278,8 @@ fn a_report_names_the_lost_service_and_counts_the_unfinished_sagas() {
 
 #[test]
 fn a_headline_names_every_failed_property() {
-    let scenario = "protocol = 'dynamo'\ndynamo = { conflicts = 'last-write-wins', r = 1, w = 1 }";
+    let scenario = "protocol = 'dynamo'\ndynamo = { conflicts = 'last-write-wins', r = 1, w = 1 }
+        network.delay = '1ms..40ms'";
     let summary = run(scenario, "run s.toml --format json", 0).json();
     let headline = format!("{} {}", summary["headline"], summary["caveats"]);
     for name in ["fresh-reads", "linearizable", "no-lost-write", "read-your-writes"] {
@@ -341,8 +342,10 @@ fn a_comparison_says_that_only_some_runs_had_a_failover() {
     let compared = |fault: &str| {
         let scenario =
             format!("protocols = ['raft', 'zab']\nfaults = [{{ at = '1s', {fault}, for = '1s' }}]");
-        let text = run(&scenario, "compare s.toml --seeds 8 --show failover.p50", 0).out;
-        flat(text.split_once("failover.p50").unwrap().1)
+        let json = run(&scenario, "compare s.toml --seeds 8 --show failover.p50 --format json", 0);
+        let overview = crate::compared::overview(&json.json_lines()[0]);
+        let row = overview.tables[0].rows.iter().find(|row| row.label == "failover.p50").unwrap();
+        row.cells[0].notes.concat()
     };
     let note = "of 8 runs";
     assert!(compared("crash = 'n1'").contains(note));
@@ -354,7 +357,8 @@ fn a_story_says_that_all_clients_waited_for_a_crashed_follower() {
     let crash = |node: &str| {
         format!("protocol = 'raft'\nfaults = [{{ at = '1s', crash = '{node}', for = '1s' }}]")
     };
-    says(&crash("a-follower"), 0, &["which was down (see clients.timeout)"]);
+    let text = flat(&run(&crash("a-follower"), "run s.toml --seed 1", 0).out);
+    assert!(text.contains("which was down (see clients.timeout)"), "{text}");
     assert!(!says(&crash("leader"), 0, &["get responses again"]).contains("which was down"));
 }
 

@@ -35,7 +35,9 @@ fn a_decision_costs_two_round_trips_to_every_other_acceptor() {
             assert_eq!(sent(kind), decisions * others, "{kind} with {nodes} nodes");
         }
         let learned = decisions * others;
-        assert!((learned..=learned + 8).contains(&sent("learn")), "{} of {learned}", sent("learn"));
+        // A node that asks for a decision which is on its way gets it twice.
+        let most = learned + sent("lacks").min(learned / 10);
+        assert!((learned..=most).contains(&sent("learn")), "{} of {learned}", sent("learn"));
         assert_eq!(sent("nack"), 0);
         // One sync for the promise and one for the vote of each acceptor.
         assert_eq!(costs.syncs, 2 * decisions * u64::from(nodes));

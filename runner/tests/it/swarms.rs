@@ -15,22 +15,28 @@ const FIXED: &[(&str, &str)] = &[
     ("two-phase-commit", "steps"),
     ("own-saga", "deliveries heartbeat locks redelivery resend style takeover watchdog"),
     ("zab", "notification-interval reconnect-delay"),
-    ("etcd", "at changes check-times commit-quorum deadline election-quorum learners"),
+    (
+        "etcd",
+        "at blocking-fsync changes check-times commit-quorum deadline election-quorum learners",
+    ),
     (
         "zookeeper",
         "deadline max-session-ticks min-session-ticks notification-interval reads reconnect-delay",
     ),
-    ("keeper", "at changes commit-quorum election-quorum learners lease-drift"),
+    ("keeper", "at blocking-fsync changes commit-quorum election-quorum learners lease-drift"),
     (
         "etcd-recipes",
-        "at changes check-times commit-quorum deadline election-quorum learners lease-drift",
+        "at blocking-fsync changes check-times commit-quorum deadline election-quorum learners lease-drift",
     ),
     (
         "zookeeper-recipes",
         "deadline max-session-ticks min-session-ticks notification-interval reads reconnect-delay",
     ),
     ("redis", "repl-diskless-sync-delay sentinels wait-timeout"),
-    ("lock-service", "at changes commit-quorum election-quorum learners lease-drift"),
+    (
+        "lock-service",
+        "at blocking-fsync changes commit-quorum election-quorum learners lease-drift",
+    ),
     ("swim", "leave-delay reconnect"),
     (
         "consul",
@@ -38,7 +44,7 @@ const FIXED: &[(&str, &str)] = &[
          session-ttl-min wan wan-gossip-interval wan-gossip-to-the-dead",
     ),
     ("dynamo", "auto-bootstrap"),
-    ("raft-store", "at changes commit-quorum election-quorum learners"),
+    ("raft-store", "at blocking-fsync changes commit-quorum election-quorum learners"),
 ];
 
 #[test]

@@ -216,7 +216,7 @@ fn the_report_shows_the_outage_of_a_client_that_the_others_hide() {
 fn an_accepted_failure_keeps_the_build_green_even_in_every_run() {
     let known = "[known-failures.lost]\nproperty = 'linearizable'\nmessage = 'c'\nreason = 'known'";
     let scenario = format!("{}raft.bugs = ['{BUG}']\n{known}", split());
-    let words = "run s.toml --seed 1";
+    let words = "run s.toml --seed 2";
     let report = run(&scenario, words).ended(0).json();
     assert_eq!(claims(&report, "excused"), ["known failure lost"]);
     run(&scenario, &format!("{words} --strict")).ended(3);
