@@ -95,6 +95,15 @@ function watchForReady() {
   });
 }
 
+/** Numbers that look random, and are the same each time. */
+export function drawn(seed) {
+  let state = seed;
+  return (below) => {
+    state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
+    return Math.floor((state / 2 ** 32) * below);
+  };
+}
+
 /** Waits until all that was changed has been drawn. */
 export async function frames(page) {
   await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done)))));

@@ -2,24 +2,16 @@
 
 import assert from "node:assert/strict";
 import { execFileSync, spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { after, afterEach, before, describe, test } from "node:test";
-import { assertInSight, Browser, complaints, frames, press, SCREENS } from "./browser.mjs";
+import { assertInSight, Browser, complaints, drawn, frames, press, SCREENS } from "./browser.mjs";
 
 const command = process.env.SPLITBRAIN_COMMAND;
 const ROUNDS = Number(process.env.SPLITBRAIN_ROUNDS ?? 5);
-
-/** Numbers that look random, and are the same each time. */
-function drawn(seed) {
-  let state = seed;
-  return (below) => {
-    state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
-    return Math.floor((state / 2 ** 32) * below);
-  };
-}
 
 describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND is not set" }, () => {
   let browser;
@@ -583,6 +575,59 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     assert.notEqual(await digest(page), both);
     assert.doesNotMatch(await page.evaluate(() => window.splitbrain.scenario()), /lose = true/);
     isFine(page);
+  });
+
+  /** Crashes a node now, and waits for the new run. */
+  const crash = async (page, node) => {
+    const was = await runs(page);
+    await press(page, String(node), "c");
+    await changed(page, was);
+  };
+
+  test("a reload and Back keep the user's faults, and Undo takes them back", async () => {
+    const page = await open({}, "#lesson=elect");
+    const hasDigest = (wanted) => page.waitForFunction((wanted) => window.splitbrain?.digest() === wanted, wanted);
+    const plain = await digest(page);
+    await crash(page, 1);
+    const crashed = await digest(page);
+
+    await page.reload();
+    await hasDigest(crashed);
+    await page.selectOption(".lessons", "#lesson=bully");
+    await page.getByText(/^bully, seed/).waitFor();
+    await page.goBack();
+    await hasDigest(crashed);
+    await press(page, "u");
+    await hasDigest(plain);
+  });
+
+  test("the run without a fault follows later changes", async () => {
+    const page = await open({}, "#lesson=elect");
+    await crash(page, 1);
+    await page.click(".acts button:has-text('Compare without it')");
+    await page.waitForSelector(".branch .stage");
+    await crash(page, 2);
+    await page.waitForSelector('.branch .node.down[data-node="1"]');
+    assert.equal(await page.locator(".branch .node.down").count(), 1);
+  });
+
+  test("the response to the user's request is in sight, and a stopped server is reported", async () => {
+    const page = await browser.visit(await play(), LAPTOP);
+    await goTo(page, 1e9);
+    await press(page, "a");
+    await page.fill("[name=request]", "put x 5");
+    await press(page, "Enter");
+    await changed(page, 1);
+    await goTo(page, 2e9);
+    assert.deepEqual(await texts(page, ".response"), ["Your client: put x 5 → done"]);
+    await assertInSight(page, ".response");
+
+    const server = playing.pop();
+    server.kill();
+    await once(server, "exit");
+    await page.selectOption(".lessons", "#lesson=bully");
+    await page.getByText("splitbrain does not respond").waitFor();
+    assert.notEqual(await page.inputValue(".lessons"), "#lesson=bully");
   });
 
   test("links and messages have menus for the keyboard, too", async () => {

@@ -72,6 +72,12 @@ export function visibleLines(text: string): string {
   return text.replace(UNSEEN, (found) => (found === "\n" ? found : escape(found)));
 }
 
+/** The lines of a text that quotes a program's output, without blank lines, indentation and the codes of colours. */
+export function plainLines(text: string): string[] {
+  const lines = text.replace(/\x1b\[[\d;]*m/g, "").replaceAll("\t", " ").split(/[\r\n]/);
+  return lines.map((line) => line.trim()).filter((line) => line !== "");
+}
+
 function escape(found: string): string {
   return `\\u{${found.codePointAt(0)!.toString(16)}}`;
 }

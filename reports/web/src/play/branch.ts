@@ -50,6 +50,9 @@ export function branch(session: Session): { element: HTMLElement; render: (hasNe
     element.hidden = other === null;
     draw = () => {};
     if (other === null) return;
+
+    // After a change, the place stays empty until the other run has this change too.
+    element.style.visibility = other.base === session.choice ? "" : "hidden";
     const [drawn, views] = [stage(() => other.scene, "The cluster in the other run"), viewsOf(other.scene)];
     const rows = ROWS.map(([name, of]) => ({ of, cells: [make("td"), make("td")] as const, name: make("th", { scope: "row" }, name) }));
     const heads = ["", "this run", "the other run"].map((head) => make("th", { scope: "col" }, head));

@@ -1,11 +1,12 @@
 // What each client asks, and the latest answer that it received.
 
-import { make } from "../page/dom";
+import { make, setText } from "../page/dom";
 import { label } from "../page/words";
 import { laneName } from "../run/describe";
 import { OK, UNKNOWN } from "../run/model/operations";
 import type { Run } from "../run/model/run";
 import { upperBound } from "../run/model/search";
+import type { Session } from "./session";
 import { DATABASE, isDebugText, type Statuses, withoutTypes } from "./statuses";
 import type { View } from "./view";
 
@@ -30,6 +31,27 @@ export function clients(): { element: HTMLElement; render: (view: View) => void 
   const render = ({ run, statuses, time }: View) => {
     if (run !== known) rebuild(run, statuses);
     for (const { operations, calls, words } of rows) words.textContent = asked(run, operations[upperBound(calls, time) - 1], time, !statuses.isEmpty);
+  };
+  return { element, render };
+}
+
+/** The latest request of the user and its response. It is beside the cluster, because the list of clients may be hidden. */
+export function ownRequest(session: Session): { element: HTMLElement; render: (view: View) => void } {
+  const element = make("p", { class: "response", role: "status" });
+  let known: Run | null = null;
+  let operations: number[] = [];
+
+  const render = ({ run, statuses, time }: View) => {
+    if (run !== known) {
+      // The user's client comes after all others that ask.
+      const hasAsked = session.choice.acts.some((act) => act.verb === "ask");
+      const lane = hasAsked ? run.clients.filter((one) => statuses.role(one) !== DATABASE).at(-1) : undefined;
+      operations = run.page.operations.lane.flatMap((own, i) => (own === lane ? [i] : []));
+      known = run;
+    }
+
+    const latest = operations.filter((i) => run.operations.call[i]! <= time).at(-1);
+    setText(element, latest === undefined ? "" : `Your client: ${asked(run, latest, time, !statuses.isEmpty)}`);
   };
   return { element, render };
 }

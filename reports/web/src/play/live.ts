@@ -5,7 +5,7 @@ import { label } from "../page/words";
 import { asking } from "./ask";
 import { axis } from "./axis";
 import { branch } from "./branch";
-import { clients } from "./clients";
+import { clients, ownRequest } from "./clients";
 import { controls } from "./controls";
 import { type Choice, compute } from "./engine";
 import type { Start } from "./format";
@@ -100,10 +100,11 @@ function mount(session: Session, data: Start, host: Host): void {
 
   const cluster = stage(() => session.scene, "The cluster. Choose a node or a client to inject a fault.");
   const held = locks();
+  const response = ownRequest(session);
   const known = knowledge((node, x, y) => openNode(session, actions, node, x, y));
   const first = make("h2", {}, "This run");
   const other = branch(session);
-  const clusters = make("div", { class: "clusters" }, make("div", {}, first, held.element, cluster.element, known.element), other.element);
+  const clusters = make("div", { class: "clusters" }, make("div", {}, first, response.element, held.element, cluster.element, known.element), other.element);
 
   const about = make("p", { class: "quiet" });
   const grid = logs();
@@ -131,7 +132,7 @@ function mount(session: Session, data: Start, host: Host): void {
   listenToStage(session, cluster, actions);
   listenToKeys(session, actions, cluster, ask.open, help.toggle);
 
-  const parts = [caption, cluster, held, known, grid, memory, asked, happened, onTheWay, strip, times];
+  const parts = [caption, cluster, response, held, known, grid, memory, asked, happened, onTheWay, strip, times];
   let views = viewsOf(session.scene);
   const render = (hasNewRun: boolean) => {
     if (hasNewRun) {

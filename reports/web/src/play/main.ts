@@ -8,32 +8,53 @@ import { load } from "../page/load";
 import { page, start } from "../page/start";
 import { label } from "../page/words";
 import { lessonInAddress, lessonLink } from "./address";
-import type { Choice } from "./engine";
+import { type Choice, Refused } from "./engine";
 import type { Start } from "./format";
 import { forTests, open } from "./live";
+import { recalled, remember } from "./remembered";
 
 start("scenario", async () => {
   const data = await load<Start>("play", "scenario", ["splitbrain.play/1"]);
   if (data.lesson !== null && location.hash === "") history.replaceState(null, "", lessonLink(data.lesson));
 
   const lessons = make("select", { "aria-label": "Lesson", class: "lessons" });
-  lessons.addEventListener("change", () => (location.hash = lessons.value));
   const theme = button("Light or dark", "Change the colours", toggleTheme);
   const element = make("div");
   page().classList.add("screen");
   page().replaceChildren(make("nav", { class: "top", "aria-label": "Lessons" }, make("strong", {}, "splitbrain"), lessons, theme), element);
 
-  const show = async () => {
-    const opened = await open(data, inAddress(data), { element });
+  let listed = "";
+  const show = async (signal?: AbortSignal) => {
+    const opened = await open(data, { ...inAddress(data), ...recalled(data) }, { element }, signal);
+    remember(data, opened);
     offerLessons(lessons, data, opened.scene.run.page.head.protocol);
-    lessons.value = opened.choice.lesson === null ? location.hash : lessonLink(opened.choice.lesson);
+    lessons.value = listed = opened.choice.lesson === null ? location.hash : lessonLink(opened.choice.lesson);
     return opened;
   };
 
   let session = await show();
-  addEventListener("hashchange", async () => {
-    session.close();
-    session = await show();
+  let opening = new AbortController();
+
+  // The run on the screen goes on until there is another one, because the server may have stopped.
+  const follow = async () => {
+    opening.abort();
+    const { signal } = (opening = new AbortController());
+    try {
+      const opened = await show(signal);
+      session.close();
+      session = opened;
+    } catch (error) {
+      if (signal.aborted) return;
+      lessons.value = listed;
+      session.notice = error instanceof Refused ? error.message : String(error);
+      session.play(false);
+    }
+  };
+
+  addEventListener("hashchange", follow);
+  lessons.addEventListener("change", () => {
+    if (lessons.value === location.hash) void follow();
+    else location.hash = lessons.value;
   });
   return forTests(() => session);
 });

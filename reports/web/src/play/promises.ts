@@ -2,7 +2,7 @@
 
 import { button, fold, make, setText } from "../page/dom";
 import { verdictSign } from "../page/verdicts";
-import { counted, label, moment, shown } from "../page/words";
+import { counted, label, moment, plainLines, shown } from "../page/words";
 import type { Run } from "../run/model/run";
 import type { Beside } from "./format";
 import { roundedUp } from "./moment";
@@ -44,7 +44,7 @@ export function promises(session: Session): { element: HTMLElement; render: (vie
     element.classList.toggle("broken", isBroken || missed !== undefined || excused.length > 0);
     go.hidden = first === undefined && excused.length === 0;
 
-    if (isBroken) setText(words, `✗ ${first.property} is broken: ${shown(first.why, 240)}`);
+    if (isBroken) setText(words, `✗ ${first.property} is broken: ${shown(plainLines(first.why).join(" "), 240)}`);
     else if (isPart) setText(words, "Checking the promises …");
     else if (first !== undefined) setText(words, `At ${moment(first.at)}, a promise will be broken.`);
     else if (missed !== undefined) setText(words, `✗ This run does not meet an expectation of the scenario: ${shown(missed.name, 120)}${missed.why === "" ? "" : ` (${shown(missed.why, 160)})`}`);

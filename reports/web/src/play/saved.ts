@@ -5,7 +5,7 @@ import { label, moment, visibleLines } from "../page/words";
 import { copyButton, download } from "../page/command";
 import { laneName } from "../run/describe";
 import { type Act, inWords, lasts } from "./acts";
-import { type Session, whatIfNot } from "./session";
+import { type Change, type Session, whatIfNot, withoutAct, withoutFault } from "./session";
 
 export function saved(session: Session, program: string, offersBugs: boolean): { faults: HTMLElement; file: HTMLElement; render: () => void } {
   const list = make("ol", { class: "acts" });
@@ -47,8 +47,8 @@ async function plant(session: Session, id: string): Promise<void> {
 function own(session: Session, act: Act): HTMLElement {
   const until = act.until === null || !lasts(act) ? "" : `, until ${moment(act.until)}`;
   const words = inWords(act, laneName(session.scene.run, 0));
-  const remove = button("Remove", `Run again without this: ${words}`, () => void session.change(session.withoutAct(act)));
-  return line(session, act.at, `${words}${until}`, remove, whatIf(session, whatIfNot(words), () => session.withoutAct(act)));
+  const remove = button("Remove", `Run again without this: ${words}`, () => void session.remove(act));
+  return line(session, act.at, `${words}${until}`, remove, whatIf(session, whatIfNot(words), withoutAct(act)));
 }
 
 /** The faults of the scenario. */
@@ -57,12 +57,12 @@ function faults(session: Session): { at: number; element: HTMLElement }[] {
   const theirs = run.page.faults.filter((fault) => Number(fault.id) < last_id + 1);
   return theirs.map(({ id, words, from }) => {
     const text = label(words, 120);
-    return { at: from, element: line(session, from, text, whatIf(session, whatIfNot(text), () => session.withoutFault(id))) };
+    return { at: from, element: line(session, from, text, whatIf(session, whatIfNot(text), withoutFault(id))) };
   });
 }
 
-function whatIf(session: Session, title: string, changes: () => ReturnType<Session["withoutFault"]>): HTMLElement {
-  return button("Compare without it", `${title}. Shows the run without it beside this one`, () => void session.compare(title, changes()));
+function whatIf(session: Session, title: string, change: Change): HTMLElement {
+  return button("Compare without it", `${title}. Shows the run without it beside this one`, () => void session.compare(title, change));
 }
 
 function line(session: Session, at: number, words: string, ...buttons: HTMLElement[]): HTMLElement {

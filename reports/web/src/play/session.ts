@@ -25,9 +25,15 @@ function after(time: number): number {
 /** Another run that is shown beside the first one. */
 export interface Branch {
   title: string;
+  change: Change;
+  /** The choice of the first run, of which `change` has made this one. */
+  base: Choice;
   choice: Choice;
   scene: Scene;
 }
+
+/** How a run differs from another one. */
+export type Change = (choice: Choice) => Partial<Choice>;
 
 /** The way from one caption to the next. `begun` and `length` are in milliseconds of real time. */
 interface Glide {
@@ -52,7 +58,7 @@ export class Session {
   stops: Stop[];
   private glide: Glide | null = null;
   private lastId: number;
-  private before: Choice[] = [];
+  private before: Choice[];
   private after: Choice[] = [];
   private asked: AbortController | null = null;
   /** Whether the last run had too many steps for one answer. */
@@ -72,6 +78,7 @@ export class Session {
     public scene: Scene,
   ) {
     this.wanted = choice;
+    this.before = earlierChoices(choice);
     this.isLong = !isWhole(scene);
     this.speed = firstSpeed(scene);
     this.stops = stopsOf(choice, scene);
@@ -87,7 +94,10 @@ export class Session {
     if (hasNewRun) this.stops = stopsOf(this.choice, this.scene);
     for (const listener of this.listeners) listener(hasNewRun);
     void this.loadSteps(this);
-    if (this.other !== null) void this.loadSteps(this.other);
+    if (this.other === null) return;
+
+    if (this.other.base === this.choice) void this.loadSteps(this.other);
+    else if (this.pending === 0) void this.compare(this.other.title, this.other.change);
   }
 
   /** Asks for the steps around the current moment, if this run or the one beside it lacks them. */
@@ -214,14 +224,9 @@ export class Session {
     return this.change({ acts: this.wanted.acts.map((one) => (one.id === act.id ? { ...one, until } : one)) }, until);
   }
 
-  /** The change that leaves out a fault of the scenario. */
-  withoutFault(id: string): Partial<Choice> {
-    return { without: [...this.wanted.without, id] };
-  }
-
-  /** The change that takes back an act. */
-  withoutAct(act: Act): Partial<Choice> {
-    return { acts: this.wanted.acts.filter((one) => one.id !== act.id) };
+  /** Takes back an act. */
+  remove(act: Act): Promise<boolean> {
+    return this.change(withoutAct(act)(this.wanted));
   }
 
   change(changes: Partial<Choice>, time = this.time): Promise<boolean> {
@@ -255,15 +260,20 @@ export class Session {
     return this.after.length > 0;
   }
 
-  /** Shows the run with these changes beside this one. */
-  async compare(title: string, changes: Partial<Choice>): Promise<void> {
-    const choice = { ...this.choice, ...changes };
+  /** Shows the run with a change beside this one. It follows all later changes of this one. */
+  async compare(title: string, change: Change): Promise<void> {
+    const base = this.choice;
+    const choice = { ...base, ...change(base) };
+
+    this.pending++;
     try {
-      this.other = { title, choice, scene: await compute(choice, this.signal, null, this.start(this.time)) };
+      this.other = { title, change, base, choice, scene: await compute(choice, this.signal, null, this.start(this.time)) };
     } catch (error) {
+      this.other = null;
       this.fail(error);
     }
-    this.notify(true);
+    this.pending--;
+    if (!this.signal.aborted) this.notify(true);
   }
 
   /** Goes on with the run beside this one, or with this one alone. */
@@ -338,6 +348,23 @@ function withoutEffect({ acts }: Choice, { run, last_id }: Scene): string {
   const id = String(last_id + (acts.at(-1)?.id ?? NaN));
   const words = run.page.faults.find((fault) => fault.id === id)?.words ?? "";
   return words.includes(" has no effect: ") ? `This ${shown(words, 200)}.` : "";
+}
+
+/** The choices that have led to this one, so that Undo also works after a reload or in a link. */
+function earlierChoices(choice: Choice): Choice[] {
+  const { without, acts } = choice;
+  const leavingOut = without.map((_, count) => ({ ...choice, without: without.slice(0, count), acts: [] }));
+
+  return [...leavingOut, ...acts.map((_, count) => ({ ...choice, acts: acts.slice(0, count) }))];
+}
+
+/** Leaves out a fault of the scenario. */
+export function withoutFault(id: string): Change {
+  return ({ without }) => ({ without: [...without, id] });
+}
+
+export function withoutAct({ id }: Act): Change {
+  return ({ acts }) => ({ acts: acts.filter((act) => act.id !== id) });
 }
 
 /** The title of a run without an act or a fault. */
