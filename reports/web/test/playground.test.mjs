@@ -2,13 +2,13 @@
 
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, readdirSync, rmSync, statSync } from "node:fs";
+import { mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { after, before, test } from "node:test";
 import { deflateRawSync } from "node:zlib";
 import { decompress } from "fzstd";
-import { assertInSight, Browser, complaints, frames, press, SCREENS } from "./browser.mjs";
+import { assertInSight, Browser, complaints, drawn, frames, press, SCREENS } from "./browser.mjs";
 
 const file = resolve(process.env.SPLITBRAIN_PLAYGROUND ?? "../../target/playground/playground.html");
 const command = resolve(process.env.SPLITBRAIN_COMMAND ?? "../../target/release/splitbrain");
@@ -93,7 +93,7 @@ async function savedFile(page, name, folder) {
 /** The installed command must give the same exit code, text and report for the last command line of the page. */
 async function asInstalled(page, folder, action) {
   const ours = await action;
-  await saved(page, button(page.locator(".panel"), "Save"), folder);
+  writeFileSync(join(folder, "scenario.toml"), await editor(page).inputValue());
   const theirs = installed(folder, ...(await page.inputValue("[name=command]")).split(" "));
   assert.equal(ours.code, theirs.status, ours.text);
   assert.ok(theirs.stdout.length > 100 && ours.text.includes(theirs.stdout), `${ours.text}\n${theirs.stdout}`);
@@ -147,7 +147,7 @@ for (const algorithm of ALGORITHMS) {
         await page.setViewportSize(size);
         await frames(frame);
         await assertInSight(page, ".result .said", ".result .actions", "iframe");
-        await assertInSight(frame, "h1", size.width < 600 ? ".storyline li:first-child .storyrow" : ".storyrow");
+        await assertInSight(frame, "h1", size.width < 600 ? ".storyline li:first-child .number" : ".storyrow");
       }
 
       // The file, Watch and Run have the run of the report.
@@ -363,12 +363,198 @@ onPage("a released link opens the editor with its seed and bug, and the browser 
 
   await edited(page, SMALL);
   await done(page, () => page.reload());
-  await pressed(page, "Edit");
   assert.equal(await editor(page).inputValue(), SMALL);
   await example(page, "first");
-  await chosen(page, "example", "kept");
+  await chosen(page, "example", "draft=0");
   assert.equal(await editor(page).inputValue(), SMALL);
 }, { hash: link(`${SMALL}# für 中\n`, "&seed=9007199254740993&bug=quorum-half") });
+
+/** The texts that the list of examples offers under "Your drafts", and the text of the editor. */
+async function reachable(page) {
+  const texts = [await editor(page).inputValue()];
+  const drafts = await page.locator("[label='Your drafts'] option").count();
+
+  for (let i = 0; i < drafts; i++) {
+    await chosen(page, "example", `draft=${i}`);
+    texts.push(await editor(page).inputValue());
+    await wentBack(page);
+  }
+  return texts;
+}
+
+/** The page handles the new address before this listener, so it is busy by then. */
+function wentBack(page) {
+  return done(page, () => page.evaluate(() => new Promise((resolve) => {
+    addEventListener("hashchange", () => resolve(), { once: true });
+    history.back();
+  })));
+}
+
+/** Does something to the watched run, and waits for the new run. */
+async function changedRun(page, action) {
+  const was = await page.evaluate(() => window.splitbrain.runs());
+  await action();
+  await page.waitForFunction((was) => window.splitbrain.runs() > was && window.splitbrain.isIdle(), was);
+}
+
+async function crashed(page, node, time = 5e8) {
+  await page.evaluate((time) => window.splitbrain.goTo(time), time);
+  await page.focus(".narration .main");
+  await changedRun(page, () => press(page, String(node), "c"));
+}
+
+async function requested(page, request) {
+  await button(page, "Send a request").click();
+  await page.fill("[name=request]", request);
+  await changedRun(page, () => button(page, "Send").click());
+}
+
+async function openTab(page, hash) {
+  const tab = await page.context().newPage();
+  tab.on("pageerror", (error) => page.faults.push(error.message));
+  await tab.goto(page.url().split("#")[0] + hash);
+  await idle(tab);
+  return tab;
+}
+
+onPage("no sequence of edits, clicks, reloads, Back and tabs loses a text", async (first) => {
+  const below = drawn(Number(process.env.SPLITBRAIN_SEED ?? 1));
+  const tabs = [first, await openTab(first, "#edit")];
+  const marks = [];
+
+  const type = async (page) => {
+    marks.push(`# mark ${marks.length}.`);
+    await editor(page).press("Control+End");
+    await done(page, () => page.keyboard.insertText(`\n${marks.at(-1)}\n`));
+  };
+  const file = { name: "small.toml", mimeType: "text/plain", buffer: Buffer.from(SMALL) };
+  const actions = [
+    type,
+    type,
+    type,
+    (page) => crashed(page, 1 + below(3), (1 + below(900)) * 1e6),
+    (page) => done(page, () => page.reload()),
+    async (page) => (await page.evaluate(() => navigation.canGoBack)) && wentBack(page),
+    (page) => chosen(page, "example", ["lesson=elect", "example=first"][below(2)]),
+    (page) => done(page, () => page.setInputFiles("[type=file]", file)),
+  ];
+
+  for (let step = 0; step < 30; step++) {
+    const page = tabs[below(2)];
+    await page.bringToFront();
+    await actions[below(actions.length)](page);
+  }
+
+  // A new tab has no history, so only what the browser has stored counts.
+  const texts = (await reachable(await openTab(first, "#lesson=elect"))).join("");
+  assert.ok(marks.length > 5);
+  assert.deepEqual(marks.filter((mark) => !texts.includes(mark)), []);
+});
+
+onPage("the draft of version 1.0 opens, and typing in a lesson keeps it", async (page) => {
+  await page.evaluate((text) => localStorage.setItem("splitbrain.playground/1", JSON.stringify({ text, seed: "", bug: "" })), SMALL);
+  await done(page, () => page.reload());
+  assert.equal(await editor(page).inputValue(), SMALL);
+
+  await chosen(page, "example", "lesson=elect");
+  await done(page, () => editor(page).pressSequentially("# a"));
+  assert.deepEqual((await reachable(page)).slice(1), [SMALL]);
+});
+
+const COMMENTED = `# My cluster [one]\n${SMALL.replace("seeds = 2", "seeds = 7   # enough")}`;
+const LAYOUTS = {
+  "no faults": COMMENTED,
+  "a list on one line": `${COMMENTED}faults = [{ at = "1s", pause = "n3", for = "100ms" }] # ]\nclients = { count = 3 }`,
+  "a list of lines": `${COMMENTED}faults = [\n  { at = "1s..1500ms", cut = 'leader | rest' }, # first\n  # { at = "2s" },\n]\nclients.count = 2\n`,
+  headings: `${COMMENTED}\n[[faults]]\nat = "100ms" # often\nevery = "700ms"\npause = "n3"\nfor = "50ms"\n\n[clients] # few\nthink = "50ms"\n`,
+};
+
+for (const [name, text] of Object.entries(LAYOUTS)) {
+  onPage(`clicks only add to a text with ${name}, which then gives the watched run`, async (page) => {
+    await crashed(page, 2);
+    const clicked = await editor(page).inputValue();
+    let same = 0;
+    while (same < text.length && text[same] === clicked[same]) same++;
+    assert.ok(clicked.endsWith(text.slice(same)) && clicked.includes('crash = "n2"'), clicked);
+
+    await changedRun(page, () => press(page, "m", "Enter", "Enter"));
+    await requested(page, "put x 5");
+    const [asked, watched] = [await editor(page).inputValue(), await digest(page)];
+    assert.ok(asked.startsWith(COMMENTED) && asked.includes("put x 5"), asked);
+    await edited(page, `${asked}\n`);
+    assert.equal(await digest(page), watched);
+  }, { hash: link(text) });
+}
+
+onPage("Undo works after Run, and the saved scenario has the planted bug", async (page, folder) => {
+  await crashed(page, 2);
+  await pressed(page, "Run");
+  await pressed(page, "Watch");
+  assert.equal(await button(page, "Undo").getAttribute("aria-disabled"), "false");
+  await changedRun(page, () => button(page, "Undo").click());
+  assert.equal(await editor(page).inputValue(), COMMENTED);
+
+  const path = await saved(page, button(page.locator(".panel"), "Save"), folder);
+  assert.equal(readFileSync(path, "utf8"), `${COMMENTED}raft.bugs = ["quorum-half"]\n`);
+}, { hash: link(COMMENTED, "&bug=quorum-half") });
+
+onPage("the editor is still open after a reload", async (page) => {
+  await edited(page, SMALL);
+  await done(page, () => page.reload());
+  assert.ok(await editor(page).isVisible());
+});
+
+onPage("a failure that is opened during a comparison shows its own verdict", async (page) => {
+  const failure = 'protocol = "bully"\nnodes = 2\nduration = "100ms"\nseed = 302\nbully.bugs = ["bully-recover-silently"]\nclients.count = 0\nfaults = [{ at = "100ms", crash = "n2" }]';
+  await done(page, () => page.setInputFiles("[type=file]", { name: "failure.toml", mimeType: "text/plain", buffer: Buffer.from(`title = "Failure"\n${failure}`) }));
+  assert.equal(await page.textContent(".tabs [aria-current=true]"), "Run");
+  assert.match(await verdict(page), /Broken/);
+  await button(page, "Watch it").waitFor();
+}, { hash: link(SMALL, "&view=compare") });
+
+onPage("a link has the result of a typed command", async (page) => {
+  for (const line of ["run scenario.toml --seeds 3 --report mine.html", "run scenario.toml --seeds 4"]) {
+    assert.equal((await typed(page, line)).code, 0);
+    await button(page, "Share").click();
+    const other = await openTab(page, new URL(await page.getByLabel("The link").inputValue()).hash);
+    assert.deepEqual([await verdict(other), await other.inputValue("[name=command]")], [await verdict(page), line]);
+    await other.close();
+  }
+
+  await pressed(page, "Run");
+  assert.match(await verdict(page), /all 2 runs/);
+}, { hash: link(SMALL) });
+
+onPage("a run is marked as outdated while its scenario has an error", async (page) => {
+  const notice = page.getByText("This run is of the earlier version");
+  await edited(page, `${SMALL}wrong`);
+  assert.deepEqual([await notice.isVisible(), await page.locator(".live[inert]").count()], [true, 1]);
+  await edited(page, SMALL);
+  assert.deepEqual([await notice.isVisible(), await page.locator(".live[inert]").count()], [false, 0]);
+}, { hash: link(SMALL) });
+
+onPage("a stopped search lists the failures that it has found", async (page) => {
+  await page.locator(".files li", { hasText: ".json" }).first().waitFor({ state: "attached" });
+  await page.locator(".result .progress").getByText(/\d failed/).waitFor();
+  await pressed(page, "Stop");
+  assert.match(await verdict(page), /^Stopped after [\d,]+ of 1,000,000 runs, [\d,]+ failed\./);
+  assert.equal((await done(page, () => button(page.locator(".found"), "Replay").first().click())).code, 1);
+  await button(page, "Watch it").waitFor();
+}, { hash: "#example=bully/swarm&view=find&bug=bully-recover-silently&seeds=1000000", isEndless: true });
+
+onPage("a watched run that is stopped is not called an error", async (page) => {
+  await pressed(page, "Stop");
+  assert.equal(await verdict(page), "The run was stopped.");
+}, { hash: link(SMALL.replace('"2s"', '"600s"').replace("nodes = 3", "nodes = 51")), isEndless: true });
+
+onPage("a report has the colours of the playground", async (page) => {
+  await button(page, "Light or dark").click();
+  await pressed(page, "Run");
+  const frame = await report(page);
+  await frame.waitForSelector("[data-theme=dark]", { timeout: 10_000 });
+  await button(page, "Light or dark").click();
+  await frame.waitForSelector("[data-theme=light]");
+}, { hash: link(SMALL) });
 
 const MARKUP = "<img src=x onerror=alert(1)></script><b id=planted>";
 onPage("markup in a link stays text", async (page) => {

@@ -42,6 +42,16 @@ export function followTheme(): void {
   dark.addEventListener("change", () => setTheme(dark.matches, isPaper));
   paper.addEventListener("change", () => setTheme(isDark, paper.matches));
   setTheme(dark.matches, paper.matches);
+
+  // In a frame of the playground, a report has no switch of its own.
+  addEventListener("message", ({ source, data }) => {
+    if (source === parent && typeof data?.isDark === "boolean") setTheme(data.isDark, isPaper);
+  });
+}
+
+/** Gives the report in a frame the theme of this page. */
+export function passTheme(frame: HTMLIFrameElement): void {
+  frame.contentWindow?.postMessage({ isDark }, "*");
 }
 
 export function toggleTheme(): void {

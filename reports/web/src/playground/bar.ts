@@ -4,7 +4,7 @@ import { button, make } from "../page/dom";
 import { label } from "../page/words";
 import { rivalOf, sideOf, sidesOf } from "./commands";
 import type { Checked } from "./format";
-import { kept } from "./kept";
+import { type Draft, kept } from "./kept";
 import type { Library, Listed } from "./library";
 import { hasClicks, type Source, type State, type View, VIEWS } from "./state";
 
@@ -55,8 +55,9 @@ export class Bar {
     );
   }
 
-  showView(current: View): void {
-    this.tabs.forEach((tab, i) => tab.setAttribute("aria-current", String(VIEWS[i] === current)));
+  /** The result of a typed command belongs to no view. */
+  showView({ view, command }: State): void {
+    this.tabs.forEach((tab, i) => tab.setAttribute("aria-current", String(command === "" && VIEWS[i] === view)));
   }
 
   /** While a scenario has errors, the lists keep what they have offered. */
@@ -77,20 +78,21 @@ export class Bar {
   private offerExamples(state: State, checked: Checked): void {
     const { source, failure } = state;
     const title = checked.choices?.title ?? "";
-    const draft = kept();
     const first: Listed[] = [];
     if (source.kind === "own") first.push({ source, title: `Your scenario${failure === "" && title !== "" ? `: ${title}` : ""}` });
-    if (draft !== null && (source.kind !== "own" || source.text !== draft.text)) {
-      first.push({ source: { kind: "own", text: draft.text }, title: "The scenario that you edited last" });
-    }
+
+    const others = kept().filter(({ text }) => source.kind !== "own" || text !== source.text);
+    const drafts = others.map((draft): Listed => ({ source: { kind: "own", text: draft.text }, title: draftTitle(draft) }));
+    const headed = this.library.groups(this.algorithms.value);
+    if (drafts.length > 0) headed.unshift(["Your drafts", drafts]);
 
     this.sources.clear();
     const item = (listed: Listed) => {
-      const key = listed.source === source ? keyOf(source) : listed.source.kind === "own" ? "kept" : keyOf(listed.source);
+      const key = drafts.includes(listed) ? `draft=${drafts.indexOf(listed)}` : keyOf(listed.source);
       this.sources.set(key, listed.source);
       return option(key, listed.title);
     };
-    const groups = this.library.groups(this.algorithms.value).map(([heading, all]) => make("optgroup", { label: heading }, ...all.map(item)));
+    const groups = headed.map(([heading, all]) => make("optgroup", { label: heading }, ...all.map(item)));
     this.examples.replaceChildren(...first.map(item), ...groups);
     this.examples.value = keyOf(source);
 
@@ -117,6 +119,7 @@ export class Bar {
 
 /** What the page shows instead of the example itself; empty if it shows that. */
 function derivedTitle(state: State, checked: Checked, title: string): string {
+  if (state.command !== "") return "The command that you typed";
   if (state.view === "compare" && rivalOf(state, checked)?.is_standard) return "A standard scenario for both";
   if (state.failure !== "" && state.view === "compare") return "The faults of the run that failed";
   if (state.failure !== "") return state.isControl ? "The same run without the bug" : "The run that failed";
@@ -124,6 +127,14 @@ function derivedTitle(state: State, checked: Checked, title: string): string {
 
   const isOneRun = state.seed !== "" && (state.view === "watch" || state.view === "run");
   return isOneRun ? `${title} (seed ${state.seed})` : "";
+}
+
+/** Drafts of one scenario have the same title, so the time tells them apart. */
+function draftTitle({ text, at }: Draft): string {
+  const title = /^title\s*=\s*["'](.+?)["']\s*(#.*)?$/m.exec(text)?.[1] ?? "A scenario without a title";
+  const time = new Date(at).toLocaleString("en-GB", { dateStyle: "medium", timeStyle: "short" });
+
+  return at === 0 ? title : `${label(title, 60)} (${time})`;
 }
 
 function keyOf(source: Source): string {

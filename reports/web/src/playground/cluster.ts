@@ -10,9 +10,13 @@ import { askForText } from "./engine";
 /** A run that takes longer than this shows a button to stop it, in milliseconds. */
 const NOTICEABLE = 400;
 
+/** The message of the error if the user presses this button. */
+export const STOPPED = "The run was stopped.";
+
 export class Cluster {
   readonly element = make("div", { hidden: "" });
   readonly waiting = make("div", { class: "waiting" });
+  readonly outdated = make("p", { class: "notice", role: "status", hidden: "" }, "The scenario has an error. This run is of the earlier version.");
   session: Session | null = null;
 
   constructor(private readonly data: Start) {
@@ -27,11 +31,20 @@ export class Cluster {
 
     let known = session.choice;
     session.listen(() => {
-      if (session.choice !== known) changed((known = session.choice));
+      if (session.choice !== known && !session.signal.aborted) changed((known = session.choice));
     });
   }
 
+  /** The text no longer gives this run. The drawing stays while the user types, but it takes no clicks. */
+  outdate(): void {
+    this.close();
+    this.element.inert = true;
+    this.outdated.hidden = false;
+  }
+
   close(): void {
+    this.element.inert = false;
+    this.outdated.hidden = true;
     this.session?.close();
     this.session = null;
   }
@@ -45,7 +58,7 @@ export class Cluster {
       return { isRun: reply.isAnswer, text: reply.text };
     } catch (error) {
       if (signal?.aborted) throw error;
-      return { isRun: false, text: stop.signal.aborted ? "The run was stopped." : (error as Error).message };
+      return { isRun: false, text: stop.signal.aborted ? STOPPED : (error as Error).message };
     } finally {
       clearTimeout(timer);
       progress.remove();

@@ -70,6 +70,8 @@ export function commandOf(state: State, checked: Checked): Command | undefined {
 
 /** The command line that gives the result of Run, Find a bug or Compare. */
 export function resultLine(state: State, checked: Checked): string {
+  if (state.command !== "") return state.command;
+
   const command = commandOf(state, checked);
   // A failure has its bug, but the standard scenario of a comparison does not.
   const isStandard = state.view === "compare" && rivalOf(state, checked)?.is_standard === true;

@@ -15,11 +15,14 @@ export class Editor {
   private readonly lines = make("div", { class: "lines", "aria-hidden": "true" });
   private readonly list = make("ul", { id: "problems", class: "problems", "aria-live": "polite" });
   readonly element = make("div", {}, make("div", { class: "editor" }, make("div", {}, this.lines, this.field)), this.list);
+  /** The text before the next input. */
+  private drawn = "";
 
-  constructor(edited: () => void) {
+  constructor(edited: (text: string, before: string) => void) {
     this.field.addEventListener("input", () => {
+      const before = this.drawn;
       this.draw();
-      edited();
+      edited(this.text, before);
     });
   }
 
@@ -39,6 +42,7 @@ export class Editor {
   }
 
   private draw(): void {
+    this.drawn = this.text;
     const lines = this.text.split("\n");
     this.lines.replaceChildren(...(lines.length > MOST_LINES ? [make("p", {}, `${this.text}\n`)] : lines.map(coloured)));
   }

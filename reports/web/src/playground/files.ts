@@ -58,6 +58,23 @@ export class Files {
     return files;
   }
 
+  /** Whether a command line names a file that exists only in this page. */
+  isReadBy(line: string): boolean {
+    const words = line.split(/\s+/);
+    return words.includes("last") || [...this.all.keys()].some((path) => !isPage(path) && line.includes(path));
+  }
+
+  /** A list of the failure files among these paths, with their buttons. Null if there is none. */
+  failures(paths: string[]): HTMLElement | null {
+    const rows: HTMLElement[] = [];
+    for (const path of new Set(paths)) {
+      const content = this.get(path);
+      if (content !== undefined && path.endsWith(".json") && failureIn(content) !== null) rows.push(this.row(path, content));
+    }
+
+    return rows.length === 0 ? null : make("div", { class: "found" }, make("p", {}, "These failures were found so far:"), make("ul", {}, ...rows));
+  }
+
   private row(path: string, content: Bytes): HTMLElement {
     const action = (name: string, press: () => void) => button(name, `${name} ${label(path, 80)}`, press);
     const ending = path.split(".").at(-1)!.toLowerCase();

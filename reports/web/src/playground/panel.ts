@@ -1,13 +1,15 @@
 // The side panel with the editor.
 
-import { download } from "../page/command";
 import { button, make } from "../page/dom";
-import { SCENARIO } from "./commands";
 import { Editor } from "./editor";
+
+/** The tab remembers under this key whether the panel is open, for a reload. */
+const OPEN = "splitbrain.editor";
 
 /** What the user can do in the panel. */
 export interface Editing {
-  edited(text: string): void;
+  edited(text: string, before: string): void;
+  save(): void;
   /** Show the result of the text. */
   apply(): void;
   editFailure(): void;
@@ -21,14 +23,14 @@ export class Panel {
   readonly element: HTMLElement;
 
   constructor(editing: Editing) {
-    this.editor = new Editor(() => editing.edited(this.editor.text));
+    this.editor = new Editor(editing.edited);
     this.editor.element.addEventListener("keydown", (event) => {
       if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) editing.apply();
     });
 
     const apply = button("Show the result", "Show the result of this text (Ctrl+Enter)", editing.apply);
     apply.classList.add("main");
-    const save = button("Save", "Save the scenario as a file", () => download(SCENARIO, this.editor.text));
+    const save = button("Save", "Save the scenario as a file, with its planted bug", editing.save);
     const faults = button("Faults", "Show all faults that a scenario can have", () => editing.lookUp("list faults"));
     const close = button("Close", "Hide the editor", () => this.show(false, true));
 
@@ -38,7 +40,7 @@ export class Panel {
     const head = make("div", { class: "bar" }, make("h1", {}, "Scenario"), apply, save, faults, close);
     this.element = make("section", { id: "panel", class: "panel", "aria-label": "Editor" }, head, this.failure, this.editor.element);
     this.toggle.setAttribute("aria-controls", "panel");
-    this.show(false);
+    this.show(wasOpen());
   }
 
   get isOpen(): boolean {
@@ -48,6 +50,7 @@ export class Panel {
   show(isOpen: boolean, movesFocus = false): void {
     this.element.hidden = !isOpen;
     this.toggle.setAttribute("aria-expanded", String(isOpen));
+    rememberOpen(isOpen);
 
     if (movesFocus && isOpen) this.editor.focus();
     if (movesFocus && !isOpen) this.toggle.focus();
@@ -60,5 +63,21 @@ export class Panel {
 
   showsFailure(isSo: boolean): void {
     this.failure.hidden = !isSo;
+  }
+}
+
+function wasOpen(): boolean {
+  try {
+    return sessionStorage.getItem(OPEN) === "true";
+  } catch {
+    return false;
+  }
+}
+
+function rememberOpen(isOpen: boolean): void {
+  try {
+    sessionStorage.setItem(OPEN, String(isOpen));
+  } catch {
+    // A browser can refuse to store anything. The panel then starts closed.
   }
 }

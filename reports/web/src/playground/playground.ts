@@ -5,7 +5,7 @@ import { toggleTheme } from "../page/colours";
 import { button, make } from "../page/dom";
 import type { Choice } from "../play/engine";
 import { Bar } from "./bar";
-import { FAILURE, pinnedFile, quoted, REPORT, SCENARIO } from "./commands";
+import { FAILURE, quoted, REPORT, SCENARIO } from "./commands";
 import { Files } from "./files";
 import type { Data } from "./format";
 import { keep, kept } from "./kept";
@@ -13,7 +13,7 @@ import { Library } from "./library";
 import { install, manual } from "./manual";
 import { onDrop, openFiles } from "./opened";
 import { Panel } from "./panel";
-import { afterClicks, beforeClicks, type Prepared } from "./prepared";
+import { afterClicks, beforeClicks, type Prepared, withPlantedBug } from "./prepared";
 import { Seeds } from "./seeds";
 import { addressOf, hasClicks, NO_CLICKS, NO_OPTIONS, OPENING, opensEditor, type Source, type State, stateIn, type View, withoutFailure } from "./state";
 import { type Outcome, Terminal } from "./terminal";
@@ -23,6 +23,8 @@ import { pageOf, Views } from "./views";
 const PAUSE = 250;
 /** The most results that the page keeps for Back. */
 const RESULTS = 8;
+
+const NOT_STORED = "The browser does not store this text. Save it as a file before you close the page.";
 
 export class Playground {
   private readonly library: Library;
@@ -58,12 +60,13 @@ export class Playground {
     this.files = new Files({ command: typed, edit: (text) => this.edit(text), show: (path) => this.showFile(path) });
     this.terminal = new Terminal(this.files, typed);
     this.panel = new Panel({
-      edited: (text) => this.track(this.edited(text)),
+      edited: (text, before) => this.track(this.edited(text, before)),
+      save: () => this.track(this.save()),
       apply: () => this.refresh(),
       editFailure: () => this.edit(this.state.failure),
       lookUp,
     });
-    this.views = new Views(this.library, this.terminal, {
+    this.views = new Views(this.library, this.terminal, this.files, {
       go: (changes) => this.go(changes),
       clicked: (choice) => this.track(this.clicked(choice)),
       openEditor: () => this.panel.show(true, true),
@@ -114,8 +117,8 @@ export class Playground {
 
   /** The text that the user has edited last, or else the first example. */
   private keptState(): State {
-    const draft = kept();
-    if (draft === null) return { ...OPENING, source: { kind: "example", name: this.library.data.examples[0]!.name } };
+    const [draft] = kept();
+    if (draft === undefined) return { ...OPENING, source: { kind: "example", name: this.library.data.examples[0]!.name } };
 
     return { ...OPENING, source: { kind: "own", text: draft.text }, seed: draft.seed, bug: draft.bug };
   }
@@ -124,7 +127,7 @@ export class Playground {
   private go(changes: Partial<State>): void {
     this.say("");
     this.panel.makeRoom();
-    this.set(changes, "pushState");
+    this.set({ command: "", ...changes }, "pushState");
     this.track(this.show());
   }
 
@@ -188,7 +191,8 @@ export class Playground {
     const signal = this.begin();
     const hadFocus = this.views.element.contains(document.activeElement);
     this.terminal.cancel();
-    this.bar.showView(this.state.view);
+    this.views.cluster.session?.close();
+    this.bar.showView(this.state);
 
     try {
       const { before, after } = await this.describe(signal);
@@ -241,16 +245,25 @@ export class Playground {
 
     const failure = pageOf(outcome)?.run?.failure?.scenario;
     const adopted = failure !== undefined && state.failure === "" ? this.adopt(failure, prepared.text, signal) : null;
+    await this.remember(outcome);
+    await adopted;
+  }
+
+  /** Keeps the result of the state for Back. */
+  private async remember(outcome: Outcome): Promise<void> {
     if (outcome.code !== null) this.results.set(await addressOf(this.state), outcome);
     if (this.results.size > RESULTS) this.results.delete(this.results.keys().next().value!);
-    await adopted;
   }
 
   /** A failure becomes the state, so that each view shows this run. `text` is the scenario in which it was found. */
   private async adopt(failure: string, text: string, signal: AbortSignal): Promise<void> {
-    const source: Source = hasClicks(this.state) ? { kind: "own", text } : this.state.source;
-    this.set({ source, failure, isControl: false, clicks: NO_CLICKS }, "replaceState");
+    this.set(this.withFailure(failure, text), "replaceState");
     await this.describe(signal);
+  }
+
+  private withFailure(failure: string, text: string): Partial<State> {
+    const source: Source = hasClicks(this.state) ? { kind: "own", text } : this.state.source;
+    return { source, failure, isControl: false, clicks: NO_CLICKS, command: "" };
   }
 
   private async clicked({ acts, without, seed }: Choice): Promise<void> {
@@ -262,37 +275,51 @@ export class Playground {
     await this.describe(signal).catch((error: Error) => void (signal.aborted || this.say(error.message)));
   }
 
-  private async edited(text: string): Promise<void> {
+  private async edited(text: string, earlier: string): Promise<void> {
     const signal = this.begin();
-    const { seed, bug, source, view } = this.state;
+    const { seed, bug, source, view, failure, command } = this.state;
     this.terminal.cancel();
-    this.say("");
-    this.set({ source: { kind: "own", text }, failure: "", clicks: NO_CLICKS }, source.kind === "own" ? "replaceState" : "pushState");
-    keep({ text, seed, bug });
+    this.views.cluster.session?.close();
+    this.say(keep({ text, seed, bug, at: Date.now() }, earlier) ? "" : NOT_STORED);
 
-    if (view !== "watch") this.views.result.outdate(() => this.refresh());
+    // Back leads to whatever the new text drops.
+    const isOnlyText = source.kind === "own" && failure === "" && command === "" && !hasClicks(this.state);
+    this.set({ source: { kind: "own", text }, failure: "", command: "", clicks: NO_CLICKS }, isOnlyText ? "replaceState" : "pushState");
+    this.bar.showView(this.state);
+
+    if (view !== "watch") this.views.outdate(() => this.refresh());
     await new Promise((done) => setTimeout(done, PAUSE));
 
     try {
       const { before } = await this.describe(signal);
-      if (view === "watch" && before.checked.choices !== null) await this.views.watch(this.state, before, false, signal);
+      if (view !== "watch") return;
+
+      if (before.checked.choices === null) this.views.outdate(() => this.refresh());
+      else await this.views.watch(this.state, before, false, signal);
     } catch (error) {
       if (!signal.aborted) this.views.refuse((error as Error).message);
     }
   }
 
+  /** Shows a scenario by itself. A search would add faults to it, and a comparison may run another one. */
   private edit(text: string): void {
-    this.go({ ...NO_OPTIONS, source: { kind: "own", text }, view: this.state.view === "find" ? "run" : this.state.view });
+    this.go({ ...NO_OPTIONS, source: { kind: "own", text }, view: this.state.view === "watch" ? "watch" : "run" });
     this.panel.show(true, true);
   }
 
-  /** Runs a command of the user. Its report takes the place of the result. */
+  private async save(): Promise<void> {
+    const { text } = this.panel.editor;
+    download(SCENARIO, await withPlantedBug(text, this.state.bug, this.files).catch(() => text));
+  }
+
+  /** Runs a command of the user. If it has a verdict or a report, it becomes the state. */
   private async typed(line: string): Promise<void> {
     const text = this.panel.editor.text;
 
     // The command of the view ends here.
     if (!this.views.result.progress.element.hidden) this.views.result.say("Stopped by the command that you typed.");
-    const outcome = await this.terminal.run(line, this.files.forEngine(text, pinnedFile(this.state)));
+    const pinned = this.state.failure === "" ? null : (this.prepared?.pinned ?? null);
+    const outcome = await this.terminal.run(line, this.files.forEngine(text, pinned));
     if (outcome === null) return;
     this.code = outcome.code;
 
@@ -303,17 +330,21 @@ export class Playground {
     }
 
     const page = pageOf(outcome);
-    if (page === undefined) return this.terminal.element.scrollIntoView({ block: "nearest" });
+    if (page === undefined) this.terminal.element.scrollIntoView({ block: "nearest" });
+    else scrollTo(0, 0);
+    if (outcome.code === null || (page === undefined && outcome.verdicts.length === 0)) return;
 
-    const failure = page.run?.failure?.scenario;
-    const signal = this.begin();
-    if (this.state.view === "watch") this.set({ view: "run" }, "pushState");
-    const isOfOther = !line.includes(SCENARIO) && !line.includes(FAILURE);
-    if (failure !== undefined && isOfOther) this.set({ ...NO_OPTIONS, source: { kind: "own", text: failure } }, "pushState");
-    this.bar.showView(this.state.view);
-    this.views.showOutcome(outcome, this.state, null);
-    scrollTo(0, 0);
-    await (failure === undefined ? this.describe(signal) : this.adopt(failure, text, signal)).catch(() => {});
+    // A failure repeats without the command, and without the files that this has read.
+    const failure = page?.run?.failure?.scenario;
+    let changes: Partial<State> = { command: line };
+    if (failure !== undefined) {
+      const isOfOther = !line.includes(SCENARIO) && !line.includes(FAILURE);
+      changes = isOfOther ? { ...NO_OPTIONS, source: { kind: "own", text: failure }, failure } : this.withFailure(failure, text);
+    }
+
+    this.set({ view: "run", command: "", ...changes }, "pushState");
+    await this.remember(outcome);
+    await this.show();
   }
 
   private showFile(path: string): void {
@@ -344,7 +375,8 @@ export class Playground {
     const field = make("input", { readonly: "", "aria-label": "The link", value: location.href });
     const isLocal = location.protocol === "file:";
     const where = isLocal ? " It points to a file on this computer. Others can use it by appending the part that starts with # to the address of their own copy." : "";
-    this.say(`${(await copied(location.href)) ? "The link is copied." : "Copy this link."}${where}`, field);
+    const lacks = this.files.isReadBy(this.state.command) ? " Your command uses a file of this page, which the link does not contain." : "";
+    this.say(`${(await copied(location.href)) ? "The link is copied." : "Copy this link."}${lacks}${where}`, field);
     field.select();
   }
 

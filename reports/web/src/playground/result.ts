@@ -1,5 +1,6 @@
 // The result of Run, Find a bug or Compare: the verdict, the next steps, and the drawn report.
 
+import { onColours, passTheme } from "../page/colours";
 import { button, make } from "../page/dom";
 import { type Verdict, verdictBadge } from "../page/verdicts";
 import { counted, shown } from "../page/words";
@@ -33,16 +34,20 @@ export class Result {
     this.body,
   );
 
+  constructor() {
+    onColours(() => this.body.querySelectorAll("iframe").forEach(passTheme));
+  }
+
   /** Shows a sentence instead of a verdict. */
   say(words: string, ...body: HTMLElement[]): void {
     this.replace([make("p", {}, words)], body);
   }
 
-  /** `page` is the report that the command has written. */
-  show(outcome: Outcome, page: Bytes | undefined): void {
+  /** `page` is the report that the command has written, and `found` lists the failures that it has saved. */
+  show(outcome: Outcome, page: Bytes | undefined, found: HTMLElement | null): void {
     const text = make("pre", { class: "output", tabindex: "0", role: "region", "aria-label": "The text of the command" }, ...withColours(outcome.text));
 
-    if (outcome.code === null) return this.say(outcome.problem);
+    if (outcome.code === null) return this.say(outcome.problem, ...(found === null ? [] : [found]), ...(outcome.text === "" ? [] : [text]));
     if (outcome.code === MISUSED) return this.replace([make("p", { class: "refused" }, "This command cannot run.")], [text]);
 
     const { verdict, words } = summary(outcome.code, outcome.verdicts);
@@ -106,7 +111,9 @@ function frame(page: Bytes): HTMLElement {
   const srcdoc = `${textOf(page)}<style>${inFrame}</style>`;
 
   // In this frame, a report cannot reach the playground or what it has stored.
-  return make("iframe", { title: "The report", sandbox: "allow-scripts", allow: "clipboard-write *", srcdoc });
+  const made = make("iframe", { title: "The report", sandbox: "allow-scripts", allow: "clipboard-write *", srcdoc });
+  made.addEventListener("load", () => passTheme(made));
+  return made;
 }
 
 /** The three bugs of an algorithm as large buttons, and a button that searches without one. */

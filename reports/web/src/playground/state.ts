@@ -32,6 +32,8 @@ export interface State {
   rival: string;
   /** The side of a comparison to watch or to run with one seed, as the arguments that choose it. */
   side: string;
+  /** A command that the user has typed. Its result takes the place of the view's. */
+  command: string;
 }
 
 export const NO_CLICKS: Clicks = { acts: [], without: [] };
@@ -39,7 +41,7 @@ export const NO_CLICKS: Clicks = { acts: [], without: [] };
 /** The options that belong to one scenario. */
 export const NO_OPTIONS = { failure: "", isControl: false, clicks: NO_CLICKS, bug: "", seed: "", seeds: "", rival: "", side: "" };
 
-export const OPENING: State = { view: "watch", source: { kind: "cluster", name: "raft" }, ...NO_OPTIONS };
+export const OPENING: State = { view: "watch", source: { kind: "cluster", name: "raft" }, command: "", ...NO_OPTIONS };
 
 /** The most characters of an option in a link. */
 const LONGEST = 200;
@@ -55,7 +57,7 @@ export function withoutFailure({ failure }: State): Partial<State> {
 
 /** The part of the address from the `#` on. */
 export async function addressOf(state: State): Promise<string> {
-  const { source, view, failure, isControl, clicks, bug, seed, seeds, rival, side } = state;
+  const { source, view, failure, isControl, clicks, bug, seed, seeds, rival, side, command } = state;
   const parts = new URLSearchParams();
 
   if (source.kind === "own") parts.set("scenario", await pack(source.text));
@@ -69,6 +71,7 @@ export async function addressOf(state: State): Promise<string> {
   }
 
   if (failure !== "") parts.set(isControl ? "control" : "failure", await pack(failure));
+  if (command !== "") parts.set("command", await pack(command));
   if (hasClicks(state)) parts.set("clicks", await pack(JSON.stringify(clicks)));
   return `#${parts}`.replaceAll("%2F", "/");
 }
@@ -103,6 +106,7 @@ export async function stateIn(hash: string): Promise<State | null> {
     seeds: option("seeds"),
     rival: option("rival"),
     side: option("side"),
+    command: await packed("command"),
   };
 }
 

@@ -26,6 +26,10 @@ export interface Outcome {
   verdicts: Judged[];
   /** The web pages that it has written, and the run that each shows. A comparison shows none. */
   pages: { path: string; content: Bytes; run?: Shown }[];
+  /** The paths of all files that it has written. */
+  written: string[];
+  /** Its last report of progress, such as the number of runs that failed. */
+  progress: string;
   watched: Watched | null;
 }
 
@@ -36,6 +40,8 @@ export class Terminal {
   readonly element: HTMLDetailsElement;
   private running: AbortController | null = null;
   private text = WELCOME;
+  /** The outcome whose text this is. */
+  private latest: Outcome | null = null;
 
   constructor(
     private readonly files: Files,
@@ -60,9 +66,9 @@ export class Terminal {
   async run(line: string, files: Request["files"], progress = this.progress): Promise<Outcome | null> {
     this.cancel();
     const own = (this.running = new AbortController());
-    const outcome: Outcome = { line, code: null, problem: "", text: "", verdicts: [], pages: [], watched: null };
+    const outcome: Outcome = { line, code: null, problem: "", text: "", verdicts: [], pages: [], written: [], progress: "", watched: null };
     this.line.value = line.replace(/^\s*splitbrain\s+/, "");
-    this.text = "";
+    [this.text, this.latest] = ["", null];
     this.output.replaceChildren();
 
     progress.begin(() => own.abort());
@@ -70,7 +76,9 @@ export class Terminal {
     try {
       outcome.code = await ask({ kind: "command", text: line, files }, (event) => this.take(event, outcome, progress), own.signal);
     } catch (error) {
-      const stopped = "Stopped. The runs that were not reported have no verdict.";
+      // The speed, such as `12/s`, and the time that is left no longer matter.
+      const reached = outcome.progress.replace(/, \S+\/.*/, "");
+      const stopped = `Stopped${reached === "" ? "" : ` after ${reached}`}. The runs that were not reported have no verdict.`;
       outcome.problem = own.signal.aborted ? stopped : error instanceof Crashed ? error.message : String(error);
     }
     if (this.running !== own) return null;
@@ -78,12 +86,15 @@ export class Terminal {
     progress.end();
     this.running = null;
     this.output.append(outcome.problem);
-    return { ...outcome, text: this.text.slice(0, MOST_CHARACTERS) };
+    return (this.latest = { ...outcome, text: this.text.slice(0, MOST_CHARACTERS) });
   }
 
   /** Shows an earlier command again, with its reports. */
-  restore({ line, text, pages }: Outcome): void {
-    [this.line.value, this.text] = [line, ""];
+  restore(outcome: Outcome): void {
+    if (outcome === this.latest) return;
+
+    const { line, text, pages } = outcome;
+    [this.line.value, this.text, this.latest] = [line, "", outcome];
     this.output.replaceChildren();
     this.print(text);
     for (const { path, content } of pages) this.files.set(path, content);
@@ -91,11 +102,14 @@ export class Terminal {
 
   private take(event: Event, outcome: Outcome, progress: Progress): void {
     switch (event.event) {
-      case "progress": return progress.show(event.done, event.all, event.words);
+      case "progress":
+        outcome.progress = event.words;
+        return progress.show(event.done, event.all, event.words);
       case "output":
       case "note": return this.print(textOf(event.body));
       case "removed": return this.files.set(event.path, null);
       case "file":
+        outcome.written.push(event.path);
         if (/\.html?$/i.test(event.path)) outcome.pages = [...outcome.pages.filter(({ path }) => path !== event.path), { path: event.path, content: event.body }];
         return this.files.set(event.path, event.body);
       case "shown":

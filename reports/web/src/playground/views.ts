@@ -3,8 +3,9 @@
 import { button, make } from "../page/dom";
 import type { Choice } from "../play/engine";
 import { withColours } from "./ansi";
-import { Cluster } from "./cluster";
+import { Cluster, STOPPED } from "./cluster";
 import { resultLine } from "./commands";
+import type { Files } from "./files";
 import type { Checked } from "./format";
 import type { Library } from "./library";
 import { NextSteps } from "./next";
@@ -36,11 +37,12 @@ export class Views {
   constructor(
     private readonly library: Library,
     private readonly terminal: Terminal,
+    private readonly files: Files,
     private readonly steer: Steering,
   ) {
     this.cluster = new Cluster(library.data.live);
     this.next = new NextSteps(library, this.result, steer.go);
-    this.element = make("div", { class: "view" }, this.cluster.element, this.result.element, this.cluster.waiting);
+    this.element = make("div", { class: "view" }, this.cluster.outdated, this.cluster.element, this.result.element, this.cluster.waiting);
   }
 
   /** Shows one of the two parts. */
@@ -49,7 +51,7 @@ export class Views {
     this.result.element.hidden = part !== this.result;
     if (part === this.cluster) return;
 
-    this.cluster.session?.play(false);
+    this.cluster.close();
     document.title = "splitbrain playground";
   }
 
@@ -64,10 +66,20 @@ export class Views {
     await this.cluster.show(choice, { welcome: isOpening ? WELCOME : undefined, action }, this.steer.clicked, signal);
   }
 
+  /** The text has changed, so what is on the screen belongs to its earlier version. `again` shows the new result. */
+  outdate(again: () => void): void {
+    if (this.cluster.element.hidden) this.result.outdate(again);
+    else this.cluster.outdate();
+  }
+
   /** Shows why there is no run. */
   refuse(message: string): void {
-    this.cluster.close();
     this.reveal(this.result);
+    if (message === STOPPED) {
+      this.result.say(message);
+      return this.result.offer(this.againButton());
+    }
+
     this.result.say("This scenario cannot run.", make("pre", { class: "output", tabindex: "0", role: "region", "aria-label": "The error" }, ...withColours(message)));
     this.result.offer(this.editButton());
   }
@@ -96,20 +108,24 @@ export class Views {
     return this.terminal.run(resultLine(state, checked), files, this.result.progress);
   }
 
-  /** Shows an outcome with its next steps. Without `checked`, the user has typed the command. */
-  showOutcome(outcome: Outcome, state: State, checked: Checked | null): void {
+  /** Shows an outcome with its next steps. */
+  showOutcome(outcome: Outcome, state: State, checked: Checked): void {
     const page = pageOf(outcome);
     this.reveal(this.result);
-    this.result.show(outcome, page?.content);
+    this.result.show(outcome, page?.content, outcome.code === null ? this.files.failures(outcome.written) : null);
 
-    const controls = checked === null ? [] : this.next.controls(state, checked);
+    const controls = this.next.controls(state, checked);
     if (page?.run?.failure) controls.push(...this.next.afterFailure(page.run.failure));
-    else if (checked === null) controls.length = 0;
-    else if (outcome.code === null) controls.push(button("Start again", "Run this command again", () => this.steer.go({})));
+    else if (state.command !== "") controls.length = 0;
+    else if (outcome.code === null) controls.push(this.againButton());
     else if (page === undefined) controls.push(this.editButton());
     else if (page.run === undefined) controls.push(...this.next.afterComparison(state, checked, outcome.code === 0 && !outcome.verdicts[0]?.is_expected));
     else if (outcome.code === 0) controls.push(...this.next.afterPass(state, checked, page.run, outcome.pages.indexOf(page)));
     this.result.offer(...controls);
+  }
+
+  private againButton(): HTMLElement {
+    return button("Start again", "Run this command again", () => this.steer.go({}));
   }
 
   private editButton(): HTMLElement {
@@ -122,7 +138,8 @@ export function pageOf({ pages }: Outcome): Outcome["pages"][number] | undefined
   return pages.find(({ run }) => run?.failure) ?? pages[0];
 }
 
-function doing({ view, failure, seed }: State, { choices }: Checked): string {
+function doing({ view, failure, seed, command }: State, { choices }: Checked): string {
+  if (command !== "") return "Running the typed command …";
   if (view === "compare") return "Comparing on the same seeds …";
   if (failure !== "" || (view === "run" && seed !== "")) return "Repeating one run …";
   if (view === "run") return "Running the scenario with many seeds …";
