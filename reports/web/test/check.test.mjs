@@ -44,6 +44,17 @@ describe("the page of a recorded history", { skip: command === undefined }, () =
       assert.deepEqual(await complaints(page), []);
     }));
 
+  it("has the whole conflict on paper, which is narrower than the screen", () =>
+    browser.look(stale(30), async (page) => {
+      // A browser sends no event when it lays the page out for paper.
+      await page.addStyleTag({ content: "main { width: 700px }" });
+      const sheet = await page.locator(".timeline").boundingBox();
+      for (const bar of await page.locator("svg .conflict rect").all()) {
+        const { x, width } = await bar.boundingBox();
+        assert.ok(x + width <= sheet.x + sheet.width);
+      }
+    }));
+
   it("shows the part of a long history that has the conflict", () =>
     browser.look(stale(30000), async (page) => {
       await page.getByText("20,000 of the 30,001 operations").waitFor();

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
-import { Browser, frames, press } from "./browser.mjs";
+import { assertInSight, Browser, frames, press } from "./browser.mjs";
 import { compared, html, swept } from "./compared-sample.mjs";
 
 let browser;
@@ -31,6 +31,27 @@ describe("the first screen", () => {
       assert.match(await page.textContent("#overview table"), /Guarantees.*kept.*BROKEN.*Speed.*\(1–2\) 2\.0×no leader/);
       assert.deepEqual(await texts(page, "#failures code"), [data.contenders[1].breaches[0].replay]);
       assert.deepEqual(await texts(page, "#details td"), ["nodes", "<b>4</b>"]);
+    });
+  });
+
+  test("the names of the rows stay in sight on a phone", () => {
+    const data = compared();
+    data.overview.tables[0].heads = ["a".repeat(40), "b".repeat(40)];
+    return look(data, async (page) => {
+      assert.ok(await page.$eval("#overview .scroll", (table) => (table.scrollLeft = 1000) && table.scrollLeft > 100));
+      await assertInSight(page, "#overview tbody th bdi");
+    }, { width: 390 });
+  });
+
+  test("paper has all tables, each with its title", () => {
+    const data = compared();
+    const [table] = data.overview.tables;
+    data.overview.tables = ["small", "medium", "large"].map((title) => ({ ...table, title, heads: [`${title} raft`, "pbft"] }));
+    return look(data, async (page) => {
+      await page.getByRole("button", { name: "medium" }).click();
+      assert.doesNotMatch(await page.innerText("main"), /small raft/);
+      await page.emulateMedia({ media: "print" });
+      assert.match(await page.innerText("main"), /medium\s+medium raft[^]*small\s+small raft[^]*large\s+large raft/);
     });
   });
 

@@ -226,3 +226,20 @@ test("paper is light, and cuts no diagram and no row", () =>
     await assertTopDown(page, row(30), ".endstates", ".loggrid", ".others");
     for (const part of [".storyline", ".sequence svg"]) assert.ok((await box(page, part)).right <= 701, part);
   }, { colorScheme: "dark", width: 700 }));
+
+test("on a phone, the sign of a step is beside its caption, and the lifelines have no gaps", () =>
+  look(failed({ lanes: 5 }), async (page) => {
+    const [lanes, captions] = [await boxes(page, ".lanes"), await boxes(page, ".storyrow .caption")];
+    lanes.forEach(({ right }, i) => assert.ok(right <= captions[i].left && captions[i].width > 150));
+    lanes.slice(1).forEach(({ top }, i) => assertNear(top, lanes[i].bottom, 0.5));
+  }, { width: 390 }));
+
+test("a headline has no codes for the line breaks and colours of a program's output", () => {
+  const data = failed();
+  data.findings[0].why = "n1 has exited\r\n\x1b[31mpanic:\x1b[0m no leader\n\tat main.go:7\n";
+
+  return look(data, async (page) => {
+    assert.equal(await page.textContent("h1"), "n1 has exited");
+    assert.match(await page.textContent("header"), /panic: no leader at main\.go:7/);
+  });
+});

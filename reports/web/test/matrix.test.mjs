@@ -17,6 +17,12 @@ describe("the matrix", () => {
   const data = matrix();
   const at = (page) => page.evaluate(() => document.activeElement.getAttribute("aria-label"));
 
+  test("the selected cell has a dot, because a frame means a promise", () =>
+    look(data, async (page) => {
+      const marks = await page.$eval("#matrix [aria-selected=true]", (cell) => [getComputedStyle(cell).boxShadow, getComputedStyle(cell, "::after").content]);
+      assert.deepEqual(marks, ["none", '""']);
+    }));
+
   test("every cell has a sign, a word and what is promised", () =>
     look(data, async (page) => {
       const cells = page.locator("#matrix [role=gridcell]");

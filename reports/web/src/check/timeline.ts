@@ -5,8 +5,8 @@ import { draw } from "../page/svg";
 import { hideTip, showTip } from "../page/tip";
 import { type Bar, type Data, type Interval, place } from "./format";
 
-/** In pixels: the column of names, the axis, a row, a bar, and a character. */
-const [LEFT, TOP, ROW, BAR, CHARACTER] = [96, 26, 28, 22, 6.6];
+/** In pixels: the column of names, the margin, the axis, a row, a bar, and a character. */
+const [LEFT, RIGHT, TOP, ROW, BAR, CHARACTER] = [96, 8, 26, 28, 22, 6.6];
 /** With more visible bars, those outside the conflict are one shape without texts. */
 const DETAILED = 1500;
 
@@ -59,7 +59,7 @@ export class Timeline {
   }
 
   private get width(): number {
-    return this.frame.clientWidth - LEFT - 8;
+    return this.frame.clientWidth - LEFT - RIGHT;
   }
 
   private interval(bar: Bar): Interval {
@@ -92,7 +92,8 @@ export class Timeline {
     const rows = new Map(clients.map((client, row) => [client, TOP + row * ROW]));
     const height = TOP + Math.max(clients.length, 1) * ROW;
     const crowd = draw("path", { class: "crowd" });
-    const svg = draw("svg", { width: "100%", height }, ...this.axis(height), crowd);
+    // On paper, the drawing shrinks to the width of the sheet.
+    const svg = draw("svg", { width: "100%", viewBox: `0 0 ${LEFT + this.width + RIGHT} ${height}` }, ...this.axis(height), crowd);
     for (const [client, y] of rows) svg.append(draw("text", { x: 8, y: y + 15 }, fitted(/^\d+$/.test(client) ? `client ${client}` : client, LEFT - 8)));
     let shape = "";
     // For each row: where the bar to the right starts.

@@ -46,7 +46,7 @@ export function comparison(data: Compared): void {
   const [plot, ...more] = charts.filter(([isKnown]) => isKnown);
   let drawn: Seeds | null = null;
   const dots = fold("seeds", "Seed by seed", "one metric, with a dot for each seed", () => (drawn = seeds(choice)).part);
-  const { main, others, commands } = sheets(choice);
+  const { main, others, commands, unchosen } = sheets(choice);
   const folds: Fold[] = [
     fold("others", "All other metrics", "", () => others),
     fold("kept", "Promises and expectations", expected(data), () => kept(data)),
@@ -68,6 +68,7 @@ export function comparison(data: Compared): void {
     make("header", { class: "brief" }, make("h1", {}, foreign(title, 300)), lead),
     section("overview", "Results", main, beside),
     commands,
+    unchosen,
     tables("details", data.details) ?? "",
     make("div", { class: "parts" }, ...folds.map((one) => one.element)),
     help,
@@ -76,11 +77,15 @@ export function comparison(data: Compared): void {
   folds.find((one) => `#${one.element.id}` === location.hash)?.show();
 }
 
-/** The parts that show the chosen table. */
-function sheets(choice: Choice): Record<"main" | "others" | "commands", HTMLElement> {
+/** The parts that show the chosen table. Paper has no buttons, so it also has the `unchosen` tables. */
+function sheets(choice: Choice): Record<"main" | "others" | "commands" | "unchosen", HTMLElement> {
   const { tables: all, legend } = choice.data.overview;
   const [table, others, commands] = [make("div"), make("div", { class: "inside" }), make("div", { id: "failures" })];
+  const [title, unchosen] = [make("h3", { class: "on-paper" }), make("div", { class: "on-paper" })];
+  const whole = (one: Results) => [make("h3", {}, foreign(one.title, 200)), results("Table of results", one.heads, one.rows), ...failures(one)];
   const show = (one: Results) => {
+    title.replaceChildren(foreign(one.title, 200));
+    unchosen.replaceChildren(...all.filter((other) => other !== one).flatMap(whole));
     table.replaceChildren(results("Table of results", one.heads, one.rows.filter(({ group }) => group !== OTHERS)));
     others.replaceChildren(results("Table of other metrics", one.heads, one.rows.filter(({ group }) => group === OTHERS)));
     commands.replaceChildren(...failures(one));
@@ -90,7 +95,7 @@ function sheets(choice: Choice): Record<"main" | "others" | "commands", HTMLElem
   const buttons = all.map((one) => button(label(one.title, 80), "Show this table", () => show(one)));
   all.slice(0, 1).forEach(show);
   const tabs = all.length > 1 ? make("div", { class: "chips" }, ...buttons) : null;
-  return { main: make("div", {}, tabs, table, make("p", { class: "under" }, foreign(legend, 600))), others, commands };
+  return { main: make("div", {}, tabs, tabs && title, table, make("p", { class: "under" }, foreign(legend, 600))), others, commands, unchosen };
 }
 
 /** `4 of 6 expectations met, 1 missed, 1 needs more seeds` */

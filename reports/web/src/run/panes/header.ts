@@ -8,7 +8,7 @@ import { toggleTheme } from "../../page/colours";
 import { command } from "../../page/command";
 import { button, foreign, make, quoted } from "../../page/dom";
 import { verdictBadge } from "../../page/verdicts";
-import { count, counted, label, shown } from "../../page/words";
+import { count, counted, label, plainLines, shown } from "../../page/words";
 
 const SENTENCES = {
   holds: "The protocol kept all its promises in this run.",
@@ -30,7 +30,7 @@ export function header(cursor: Cursor, origin: Origin, ...more: (HTMLElement | n
   const name = shown(head.title || head.scenario, 300);
   // The title of a scenario that demonstrates a failure says best what the failure means.
   const isShown = isDemonstration(run);
-  const [title, rest] = broken === undefined ? [name, result(run)] : isShown ? [name, sentence(run, shown(broken.why, 1000))] : reason(run, broken);
+  const [title, rest] = broken === undefined ? [name, result(run)] : isShown ? [name, sentence(run, shown(plainLines(broken.why).join(" "), 1000))] : reason(run, broken);
 
   return make(
     "header",
@@ -98,10 +98,10 @@ export function meaning(run: Run, { property, about }: Finding): (HTMLElement | 
 
 /** The reason of a failure in its own words: a sentence for the headline, and what follows it. */
 export function reason(run: Run, { why, property }: Finding): [string, string] {
-  const text = sentence(run, why === "" ? `${property} failed` : why);
-  if (text.length <= HEADLINE && !text.includes("\n")) return [shown(text), ""];
-  const ends = [...text.slice(0, HEADLINE).matchAll(/\n|[;:.](?= )/g)];
-  const end = ends.at(-1)?.index ?? -1;
+  const [first = `${property} failed`, ...more] = plainLines(why);
+  const text = sentence(run, [first, ...more].join(" "));
+  const clauseEnds = [...text.slice(0, HEADLINE).matchAll(/[;:.](?= )/g)];
+  const end = first.length <= HEADLINE ? first.length : (clauseEnds.at(-1)?.index ?? -1);
   if (end < 0) return [label(text, HEADLINE), shown(text, 1000)];
   return [shown(text.slice(0, end)), shown(text.slice(end + 1).trim(), 1000)];
 }
