@@ -601,8 +601,15 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     await hasDigest(plain);
   });
 
-  test("the run without a fault follows later changes", async () => {
+  test("a past caption has its time, and the run without a fault follows later changes", async () => {
     const page = await open({}, "#lesson=elect");
+    const afterCaption = () => page.$eval(".caption", (caption) => getComputedStyle(caption, "::after").content);
+    const [first] = await stops(page);
+    await goTo(page, first);
+    assert.doesNotMatch(await afterCaption(), /earlier/);
+    await goTo(page, first + 1);
+    assert.match(await afterCaption(), /earlier, at \d/);
+
     await crash(page, 1);
     await page.click(".acts button:has-text('Compare without it')");
     await page.waitForSelector(".branch .stage");

@@ -486,6 +486,14 @@ for (const [name, text] of Object.entries(LAYOUTS)) {
   }, { hash: link(text) });
 }
 
+onPage("a click that does not fit into the text shows the watched run, and Undo restores the text", async (page) => {
+  const text = await editor(page).inputValue();
+  await crashed(page, 2);
+  assert.match(await editor(page).inputValue(), /^# Your changes would give another run[^]*pause = "n1"[^]*crash = "n2"/);
+  await changedRun(page, () => button(page, "Undo").click());
+  assert.equal(await editor(page).inputValue(), text);
+}, { hash: link(`${COMMENTED}variants.a.faults = [{ at = "100ms", pause = "n1" }]\nvariants.b.faults = []\n`) });
+
 onPage("Undo works after Run, and the saved scenario has the planted bug", async (page, folder) => {
   await crashed(page, 2);
   await pressed(page, "Run");

@@ -60,6 +60,10 @@ export function narration(session: Session, lesson: LessonAbout | undefined, wel
     const start = lesson?.question ?? "The cluster starts.";
     setText(caption, shown(stops[count - 1]?.text ?? start, 300));
     caption.classList.toggle("broken", count > 0 && stops[count - 1]!.at === brokenPromises(session.scene.run)[0]?.at);
+
+    // The drawing moves on while a caption stays, so the caption says when it was true.
+    const at = stops[count - 1]?.at ?? time;
+    caption.dataset.earlier = at < time && !session.isGliding ? ` (earlier, at ${moment(at)})` : "";
     setText(place, isLesson ? `${count} of ${stops.length}` : moment(time));
 
     if (lesson === undefined) setText(hint, HINT);
