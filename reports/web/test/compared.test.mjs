@@ -60,7 +60,7 @@ describe("the first screen", () => {
     const [table] = compared().overview.tables;
     data.overview.tables = [{ ...table, title: "small" }, { ...table, title: "large", contenders: [2, 3] }];
     return look(data, async (page) => {
-      await page.getByText("large", { exact: true }).click();
+      await page.getByRole("button", { name: "large" }).click();
       await open(page, "seeds");
       assert.deepEqual(await texts(page, "#time text.name"), ["c", "d"]);
       assert.deepEqual(await texts(page, "#seeds select:first-child option"), ["b"]);
