@@ -391,6 +391,7 @@ impl Measures {
         is_redirected: bool,
     ) {
         self.clients.asks(id);
+        self.course.iter_mut().for_each(|course| course.asks(id));
         self.outages.asks(id, to, has_session, is_redirected, at);
         self.write_outages.asks(id, to, false, is_redirected, at);
     }
@@ -422,7 +423,7 @@ impl Measures {
             outages.succeeds(id, is_read, at, &self.faults, self.healed);
         }
         let spent = self.spent();
-        self.course.iter_mut().for_each(|course| course.succeeds(at, spent));
+        self.course.iter_mut().for_each(|course| course.succeeds(id, at, spent));
     }
 
     /// A node has answered a request, and has not refused it.

@@ -263,6 +263,41 @@ fn a_leader_works_during_its_own_fsync() {
 }
 
 #[test]
+fn the_extra_runs_keep_the_first_leader() {
+    let lines = "protocol = 'raft'\nnodes = 5\nduration = '2s'\nseeds = 6
+        clients = { count = 1, reads = 'leader' }\nfaults = [{ at = '10ms', timeout = 'n1' }]
+        network = { sites = { near = 'n1 n2 c1', far = 'n3 n4 n5' }, round-trips.near.far = 24 }
+        variants = { majority = {}, flexible.raft.commit-quorum = 2 }";
+    let overview = compare(lines, "");
+    let served = cells(&overview, "While near is down", "clients served");
+    assert_eq!([served[0].values, served[1].values], [Some([1_000; 3]), Some([0; 3])]);
+    assert_eq!(cells(&overview, "Settings", "raft.commit-quorum")[1].text, "2");
+}
+
+#[test]
+fn a_fault_that_spares_the_medians_shows_its_p99() {
+    let lines = "protocols = ['raft', 'multi-paxos']\nnodes = 3\nduration = '5s'\nseeds = 6
+        faults = [{ at = '2s', slow-disk = { nodes = 'a-follower', factor = 40 }, for = '3s' }]";
+    let p99 = |group| medians(&compare(lines, ""), group, "p99 latency")[0];
+    assert!(p99("During slow-disk (a-follower)") > 100 * MILLISECOND);
+}
+
+#[test]
+fn a_slow_start_changes_no_costs_and_a_full_pipeline_is_the_limit() {
+    let lines = "protocol = 'raft'\nnodes = 3\nduration = '5s'\nseeds = 6";
+    let slow_start = "clients = { count = 2, rate = 50, reads = 'leader', timeout = '100ms' }
+        faults = [{ at = '4s', crash = 'leader', for = '1s' }]
+        sweep.raft.election-timeout = ['150ms..300ms', '1s..2s']";
+    let costs = medians(&compare(&format!("{lines}\n{slow_start}"), ""), CALM, "syncs-per-op");
+    assert!(costs[0].abs_diff(costs[1]) * 10 < costs[0], "{costs:?}");
+
+    let full = "costs.sync = '10ms'\nclients = { count = 16, gets = 0, timeout = '5s' }
+        raft = { batch = 1, window = 1 }\nvariants = { a = {}, b = {} }";
+    let overview = compare(&format!("{lines}\n{full}"), "");
+    assert_eq!(cells(&overview, "Speed", "capacity per second")[0].notes, ["limit: raft.batch"]);
+}
+
+#[test]
 fn a_fault_at_the_orchestrator_hits_the_coordinator() {
     let fault = "faults = [{ at = '2s', cut = 'orchestrator | rest', for = '2s' }]";
     let overview = compare(&format!("{ORDER}\n{fault}"), "2pc");
@@ -284,10 +319,9 @@ fn a_request_that_a_fault_delays_does_not_count_before_the_fault() {
     let lines = "protocols = ['raft', 'multi-paxos']\nnodes = 3\nduration = '4s'\nseeds = 6
         clients = { load = 'reads', think = '50ms..100ms' }
         faults = [{ at = '1s', crash = 'all', for = '2s' }]";
-    let overview = compare(lines, "");
-    let mut rows = overview.tables[0].rows.iter();
-    let served = rows.find(|row| row.label == "Without faults: clients served").unwrap();
-    assert!(served.cells.iter().all(|cell| cell.values == Some([1_000; 3])), "{served:?}");
+    for cell in cells(&compare(lines, ""), CALM, "clients served") {
+        assert_eq!(cell.values, Some([1_000; 3]));
+    }
 }
 
 #[test]

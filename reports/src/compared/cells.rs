@@ -336,12 +336,12 @@ fn place(series: &Series<'_>) -> Option<String> {
     Some(format!("at {place}"))
 }
 
-/// Returns notes on the cause with the most outage time in all runs, and on how most of its outages ended.
+/// Returns notes on the main cause of the outages, and on how most of its outages ended.
 fn cause(series: &Series<'_>) -> Vec<String> {
     let all_outages = series.outages.values().flatten();
     let outages = Vec::from_iter(all_outages.filter(|outage| outage.measure == series.name));
 
-    // Add up the time of each cause, and take the cause with the most.
+    // Add up the time of each cause.
     let mut times: Vec<(u128, Cause)> = Vec::new();
     for outage in &outages {
         let length = u128::from(outage.length.0);
@@ -350,7 +350,13 @@ fn cause(series: &Series<'_>) -> Vec<String> {
             None => times.push((length, outage.cause)),
         }
     }
-    let Some(&(_, cause)) = times.iter().max() else { return Vec::new() };
+
+    // The cell shows a median, so a few long outages must not hide the cause of most others.
+    let count = |cause| outages.iter().filter(|outage| outage.cause == cause).count();
+    let rank = |(time, cause): &&(u128, Cause)| {
+        (2 * count(*cause) > series.values.len(), *cause != Cause::Unknown, *time, *cause)
+    };
+    let Some(&(_, cause)) = times.iter().max_by_key(rank) else { return Vec::new() };
 
     // Mention an end only if more than half of the runs had it.
     let with_cause = outages.iter().filter(|outage| outage.cause == cause);

@@ -312,7 +312,7 @@ pub(super) fn successes_by_site(compared: &Compared, all: bool) -> Vec<(String, 
 pub(super) fn settings<'a>(contenders: &[&'a Contender]) -> Vec<&'a str> {
     let all = || contenders.iter().flat_map(|contender| &contender.settings);
     let axis = contenders[0].axes.first().map_or("", |(key, _)| key);
-    let axis = axis.strip_prefix(&format!("{}.", contenders[0].summary.protocol)).unwrap_or(axis);
+    let option = axis.strip_prefix(&format!("{}.", contenders[0].summary.protocol));
 
     // The limits of a leader make no difference while no column has enough clients to reach one.
     let is_busy = contenders.iter().any(|contender| contender.declared.fills_pipeline);
@@ -321,7 +321,10 @@ pub(super) fn settings<'a>(contenders: &[&'a Contender]) -> Vec<&'a str> {
     for (key, value) in all() {
         let differs = all().any(|other| other.0 == *key && other.1 != *value);
         let is_idle_limit = [PER_MESSAGE, IN_FLIGHT].contains(&key.as_str()) && !is_busy;
-        if differs && !is_idle_limit && key != axis && !keys.contains(&key.as_str()) {
+        let is_axis = key == axis || option == Some(key);
+        let is_own = |it: &&Contender| key.starts_with(&format!("{}.", it.summary.protocol));
+        let is_of_some = contenders.iter().any(is_own) && !contenders.iter().all(is_own);
+        if differs && !is_idle_limit && !is_axis && !is_of_some && !keys.contains(&key.as_str()) {
             keys.push(key.as_str());
         }
     }

@@ -78,12 +78,23 @@ pub(super) fn arrange(table: &mut Table, compared: &Compared, is_short: bool) ->
     }
 
     let usual = Vec::from_iter(within.iter().filter(|row| Some(&*row.group) == calm).cloned());
+    let usual_of = |row: &Row| usual.iter().find(|usual| usual.measure == row.measure);
+
+    // A fault can leave the medians alone, and still slow down many requests.
+    let is_noticed = |row: &&Row| match &*row.measure {
+        OUTAGE => row.cells.iter().any(|cell| median(cell) > Some(0)),
+        _ => is_news(row, usual_of(row), false),
+    };
+    let noticed = Vec::from_iter(within.iter().filter(is_noticed).map(|row| row.group.clone()));
+
     let is_shown = |row: &Row| {
         if Some(&*row.group) == calm {
             return ![OUTAGE, CLIENTS_SERVED].contains(&&*row.measure) || is_news(row, None, false);
         }
-        let usual = usual.iter().find(|usual| usual.measure == row.measure);
-        is_news(row, usual, titles.contains(&(Phase::After, &row.group)))
+        let is_after = titles.contains(&(Phase::After, &row.group));
+        let is_hidden = !is_after && !noticed.contains(&row.group);
+        is_news(row, usual_of(row), is_after)
+            || is_hidden && usual_of(row).is_some_and(|usual| is_much_worse(row, usual))
     };
     let mut others = Vec::from_iter(within.extract_if(.., |row| !is_shown(row)));
     let is_empty = |title: &&(Phase, &str)| within.iter().all(|row| row.group != title.1);
@@ -154,9 +165,23 @@ fn mark_pace(row: &mut Row, are_limits: &[bool]) {
     }
 }
 
+fn median(cell: &Cell) -> Option<u64> {
+    cell.values.map(|[median, ..]| median)
+}
+
+/// Whether the p99 has doubled in some column, or the throughput has fallen by a quarter.
+fn is_much_worse(row: &Row, usual: &Row) -> bool {
+    let mut medians =
+        row.cells.iter().zip(&usual.cells).map(|(own, usual)| (median(own), median(usual)));
+    medians.any(|pair| match (&*row.measure, pair) {
+        ("response-time.p99", (Some(own), Some(usual))) => own > usual * 2,
+        ("goodput", (Some(own), Some(usual))) => own * 4 < usual * 3,
+        _ => false,
+    })
+}
+
 /// Whether a row of a situation says more than the same row without faults.
 fn is_news(row: &Row, usual: Option<&Row>, is_after: bool) -> bool {
-    let median = |cell: &Cell| cell.values.map(|[median, ..]| median);
     let mut cells = row.cells.iter();
     match (&*row.measure, usual) {
         (OUTAGE, _) => cells.any(|cell| cell.values.is_some_and(|[.., max]| max > 0)),

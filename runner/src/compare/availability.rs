@@ -43,6 +43,14 @@ pub(super) fn real_outages(
         {
             outage.cause = Cause::NoLeader;
         }
+        // If the timeout was long over, the clients had not retried yet. In PBFT, only their retry starts the timers.
+        let half = Span(outage.length.0 / 2);
+        if outage.cause == Cause::ElectionTimeout
+            && timeout(runner).is_some_and(|it| half * 2 > it * 3)
+            && half <= case.scenario.clients.timeout
+        {
+            outage.cause = Cause::DeadNode;
+        }
         // The engine does not see the end of an fsync for which nothing waits. So the disk must be able to be so slow.
         let is_disk_fast = case.scenario.costs.sync.to * 8 < outage.length;
         if outage.cause == Cause::SlowSync

@@ -3,7 +3,7 @@
 //! because batches make requests cheaper under load.
 
 use super::Measured;
-use super::probes::{Probed, Prober};
+use super::probes::{Probed, Prober, only_fault};
 use crate::run::Runner;
 use sim_core::Span;
 use sim_core::compared::Contender;
@@ -71,8 +71,10 @@ pub(super) fn measure(contender: &Contender, prober: &mut Prober<'_, '_>) -> Opt
 
         let step = Step { clients, settings, run, goodput };
 
-        // Compare only steps with each other, because the scenario's own runs may have placed the leader by a fault.
-        if best.as_ref().is_some_and(|best| goodput * 4 < best.goodput * 5) {
+        // The first step is compared with the scenario's own run of the same seed, which has the same leader.
+        let own = calm.measured.get(&step.run.outcome.seed).and_then(|run| run.get("goodput"));
+        let before = best.as_ref().map(|best| best.goodput).or(own.copied());
+        if before.is_some_and(|before| goodput * 4 < before * 5) {
             limit = Some(used_up(&step, prober.runner));
         }
         if best.as_ref().is_none_or(|best| best.goodput < goodput) {
@@ -118,7 +120,7 @@ fn settings(
 
     let mut all = vec![
         format!("duration={}ms", duration.0.div_ceil(Span::millis(10).0) * 10),
-        "faults=[]".to_owned(),
+        only_fault(contender, runner, None),
         format!("clients.count={clients}"),
     ];
     all.extend(interval.is_none().then(|| "clients.think=0s".to_owned()));

@@ -1,6 +1,6 @@
 //! The main properties of each service. A *probe* tests them: the contender's own scenario with one standard fault.
 
-use super::probes::{Probed, Prober, quarter_in_seconds};
+use super::probes::{Probed, Prober, only_fault, quarter_in_seconds};
 use crate::run::Runner;
 use sim_core::compared::service::Service::{self, Election, Lock, Store, Transactions};
 use sim_core::compared::service::has_leading_clients;
@@ -179,7 +179,7 @@ fn probe(contender: &Contender, fault: &Fault, prober: &mut Prober<'_, '_>) -> V
     for form in fault.forms {
         let settings = [
             format!("duration={}s", 4 * quarter),
-            format!(r#"faults=[{{at="{quarter}s",{form}}}]"#),
+            only_fault(contender, prober.runner, Some(format!(r#"{{at="{quarter}s",{form}}}"#))),
         ];
         let mut runs = prober.run(contender, &settings, 0..RUNS);
         runs.retain(|run| run.outcome.faults.counts.of(fault.kind) > 0);

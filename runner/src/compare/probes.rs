@@ -5,9 +5,10 @@ use super::{RunRecord, capacity, guarantees, site_loss};
 use crate::run::{Extras, Runner};
 use crate::summarize::counts;
 use rayon::prelude::*;
-use scenarios::format::{self, Scenario, Setting};
+use scenarios::format::{self, Scenario, Setting, What};
 use sim_core::compared::service::{Service, has_leading_clients};
 use sim_core::compared::{Compared, Contender};
+use sim_core::fault::{Fault, Target};
 use sim_core::judge::{Check, Source, State};
 use sim_core::outcome::{Finding, Outcome, Verdict};
 use std::collections::BTreeMap;
@@ -132,6 +133,28 @@ impl Prober<'_, '_> {
         }
         runs
     }
+}
+
+/// The setting that replaces the faults of a scenario by this one, or by none. A `timeout` that chooses the first
+/// leader stays, because it belongs to the set-up.
+pub(super) fn only_fault(
+    contender: &Contender,
+    runner: &Runner<'_>,
+    fault: Option<String>,
+) -> String {
+    let mut faults = Vec::new();
+    for line in &runner.scenario.faults {
+        let What::Fixed(Fault::Timeout { nodes, .. }) = &line.what else { continue };
+        let is_first = contender.declared.timeout.is_some_and(|timeout| line.at.to < timeout);
+        if let [Target::Node(node)] = nodes[..]
+            && is_first
+            && line.on.is_none()
+        {
+            faults.push(format!(r#"{{at="{}",timeout="{node}"}}"#, line.at));
+        }
+    }
+    faults.extend(fault);
+    format!("faults=[{}]", faults.join(","))
 }
 
 /// The failed check of the first promise that these runs have violated, with the command that replays it.

@@ -6,6 +6,7 @@ use scenarios::format;
 use sim_core::SpanRange;
 use sim_core::compared::{Compared, Contender};
 use sim_core::fault::{Disturbs, FaultKind};
+use sim_core::fault::{Role, Target};
 use sim_core::settings::NetworkSettings;
 use sim_core::sites::Sites;
 use sim_core::summary::Summary;
@@ -146,7 +147,17 @@ fn written_faults(runner: &Runner<'_>) -> String {
     if faults.len() > shown.len() {
         shown.push(format!("and {} more", faults.len() - shown.len()));
     }
-    shown.join("; ")
+
+    // Two protocols can have different names for the same role.
+    let mut text = shown.join("; ");
+    for (name, target) in &runner.protocol().info().roles {
+        match target {
+            Target::The(Role::Leader) => text = text.replace(&format!(" {name}"), " leader"),
+            Target::A(Role::Follower) => text = text.replace(&format!(" {name}"), " a-follower"),
+            _ => {}
+        }
+    }
+    text
 }
 
 fn network(runner: &Runner<'_>) -> String {

@@ -1,6 +1,6 @@
 //! The loss of each site, as a situation. All nodes of the site crash, and its clients go on.
 
-use super::probes::{Prober, quarter_in_seconds};
+use super::probes::{Prober, only_fault, quarter_in_seconds};
 use super::situations;
 use sim_core::compared::Contender;
 use sim_core::compared::median::FEWEST;
@@ -17,7 +17,11 @@ pub(super) fn add(contender: &mut Contender, prober: &mut Prober<'_, '_>) {
     for site in sites.names.iter().filter(|site| !sites.at(site, nodes, 0).is_empty()) {
         let settings = [
             format!("duration={}s", 3 * quarter),
-            format!(r#"faults=[{{at="{quarter}s",crash="{site}"}}]"#),
+            only_fault(
+                contender,
+                prober.runner,
+                Some(format!(r#"{{at="{quarter}s",crash="{site}"}}"#)),
+            ),
         ];
         for run in prober.run(contender, &settings, 0..FEWEST) {
             for mut figures in run.record.situations {

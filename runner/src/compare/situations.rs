@@ -9,7 +9,7 @@ use crate::benchmark;
 use crate::run::{Case, Runner};
 use sim_core::compared::situation::{CLIENTS_SERVED, Phase, Situation};
 use sim_core::latency::KINDS;
-use sim_core::outage::Outage;
+use sim_core::outage::{Cause, Outage};
 use sim_core::outcome::Outcome;
 use sim_core::requests::{Call, Fate, Period, Spent};
 use sim_core::sites::Sites;
@@ -96,6 +96,14 @@ pub(super) fn of_run(
     let sites = Sites::of(&scenario.network);
     for (figures, sums) in all.iter_mut().zip(&sums) {
         figures.measured = measure(sums, sites.as_ref());
+
+        // If all requests are slow in a situation, the time between two responses is no outage.
+        let medians = ["write-response-time.p50", "read-response-time.p50"];
+        let slowest = medians.iter().filter_map(|name| figures.measured.get(*name)).max();
+        figures.outage.take_if(|outage| {
+            outage.cause == Cause::Unknown
+                && slowest.is_some_and(|slow| outage.length.0 <= 2 * slow)
+        });
         let outage = figures.outage.as_ref().map_or(0, |outage| outage.length.0);
         figures.measured.insert("unavailable.p50".into(), outage);
     }

@@ -4,6 +4,7 @@ use crate::run::Runner;
 use checkers::model::bank::BankLoad;
 use checkers::model::decisions::DecisionLoad;
 use checkers::model::kv::Kv;
+use serde_json::Value;
 use sim_core::compared::service::Service;
 use sim_core::compared::situation::Work;
 use sim_core::compared::{IN_FLIGHT, PER_MESSAGE};
@@ -29,7 +30,14 @@ pub(super) fn settings(runner: &Runner<'_>, times: &[(String, String)]) -> Vec<(
     }
     for key in OPTIONS {
         if let Some(value) = options.get(key) {
-            all.push((key.to_owned(), value.as_str().map_or(value.to_string(), str::to_owned)));
+            all.push((key.to_owned(), in_words(value)));
+        }
+    }
+
+    // The other options have the protocol in their keys, because only its own variants can be compared by them.
+    for (key, value) in &options {
+        if !value.is_array() && all.iter().all(|(known, _)| known != key) {
+            all.push((format!("{}.{key}", protocol.name()), in_words(value)));
         }
     }
 
@@ -45,6 +53,20 @@ pub(super) fn settings(runner: &Runner<'_>, times: &[(String, String)]) -> Vec<(
         all.push(("clients.patience".to_owned(), patience.to_string()));
     }
     all
+}
+
+/// The value of an option. A table becomes its innermost values with their keys: `far heartbeat 1s`.
+fn in_words(value: &Value) -> String {
+    match value {
+        Value::String(text) => text.clone(),
+        Value::Null => "none".to_owned(),
+        Value::Object(table) if table.is_empty() => "none".to_owned(),
+        Value::Object(table) => {
+            let set = table.iter().filter(|(_, value)| !value.is_null());
+            Vec::from_iter(set.map(|(key, value)| format!("{key} {}", in_words(value)))).join(", ")
+        }
+        other => other.to_string(),
+    }
 }
 
 /// What the clients ask for. Stores and locks have one service with several sets of operations.

@@ -7,8 +7,9 @@ use crate::fault::{FaultId, FaultKind};
 use crate::observe::{FaultPhase, FaultStep};
 use crate::process::NodeId;
 use crate::requests::{Course, Period, Spent};
+use crate::service::RequestId;
 use crate::time::{Span, Time};
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 use std::ops::Range;
 
 /// A shorter fsync explains no outage.
@@ -22,6 +23,8 @@ pub(super) struct Recorder {
     /// The current period. It has the totals at its start.
     current: Period,
     first_success: Option<Time>,
+    /// The requests that have waited for the start-up.
+    backlog: FxHashSet<RequestId>,
 
     /// When links lost a message, and whether it was to or from a client.
     pub losses: Vec<(Time, bool)>,
@@ -75,8 +78,18 @@ impl Recorder {
         }
     }
 
-    /// The costs count from the first success on, so that they lack the start-up.
-    pub(crate) fn succeeds(&mut self, at: Time, totals: Spent) {
+    pub(crate) fn asks(&mut self, id: RequestId) {
+        if self.first_success.is_none() {
+            self.backlog.insert(id);
+        }
+    }
+
+    /// The costs count from the end of the start-up. The requests that have waited for it are served in batches, and
+    /// would make a slow start look cheap.
+    pub(crate) fn succeeds(&mut self, id: RequestId, at: Time, totals: Spent) {
+        if self.ended.is_empty() && self.backlog.remove(&id) {
+            self.current.spent = totals;
+        }
         if self.first_success.is_none() {
             self.first_success = Some(at);
             self.current.spent = totals;
