@@ -1,5 +1,5 @@
 //! Membership changes: joint consensus (section 6; thesis, section 4.3), and one server at a time (thesis, section
-//! 4.2).
+//! 4.1).
 //!
 //! A client asks for a set of voters. New servers first catch up as learners, which receive entries but count nowhere
 //! (thesis, section 4.2.1). With joint consensus, the leader then appends C_old,new, and C_new once that is committed.

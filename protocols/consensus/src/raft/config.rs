@@ -59,7 +59,7 @@ pub struct Config {
     /// requests a membership change.
     pub voters: u32 = 0,
     /// How membership changes work. `joint`: to any new set of voters in one change, by joint consensus (Raft paper,
-    /// section 6). `single`: one voter at a time (Ongaro's thesis, section 4.2).
+    /// section 6). `single`: one voter at a time (Ongaro's thesis, section 4.1).
     pub changes: Changes = Changes::Joint,
     /// Which servers receive the log without a vote. `no`: none; a new voter counts before it has caught up.
     /// `joining`: new voters, until they have caught up (Ongaro's thesis, section 4.2.1). `always`: every server that
@@ -149,7 +149,7 @@ pub enum Changes {
     /// To any new set of voters in one change, by joint consensus (Raft paper, section 6).
     #[default]
     Joint,
-    /// One voter at a time (Ongaro's thesis, section 4.2).
+    /// One voter at a time (Ongaro's thesis, section 4.1).
     Single,
 }
 
