@@ -261,6 +261,10 @@ pub fn statement(property: &str, why: &str) -> String {
             }
             format!("{}, long after the last fault or restart", beliefs.join(", but "))
         }
+        "leader-again" => match statement.split_once(" all lead") {
+            Some((_, rest)) => format!("n1 and n2 both lead{rest}"),
+            None => statement,
+        },
         "highest-leads" => statement.replace(" leads too", " has been up for long"),
         // The first three keys have letters instead of numbers.
         "linearizable" => statement.replace(" y ", " x ").replace(" z ", " x "),

@@ -68,3 +68,36 @@ fn a_message_that_skips_a_dead_node_after_the_win_is_no_late_work() {
         assert!(report.contains("election 2") && !report.contains("late work"), "{report}");
     }
 }
+
+#[test]
+fn only_equal_messages_share_a_row() {
+    let rest = "network.delay = '5ms'\nfaults = [{ at = '50ms', cut = 'n1 > n3', for = '800ms' }]
+        operations = [{ at = '100ms', client = 'c1', do = 'transfer 1 2 50' },
+                      { at = '130ms', client = 'c2', do = 'transfer 3 4 10' }]";
+    let report = room("2pc", 3, rest).run("run s.toml").ended(0).out;
+    for row in ["work: transaction 1.1 (7 times", "work: transaction 1.2 (7 times"] {
+        assert!(report.contains(row), "{report}");
+    }
+}
+
+#[test]
+fn a_node_that_catches_up_has_one_short_sentence() {
+    let writes =
+        String::from_iter((1..9).map(|n| format!("{{ at = '1.{n}s', do = 'put x {n}' }},")));
+    let faults = "[{ at = '10ms', timeout = 'n1' }, { at = '1s', cut = 'n3 | n1 n2', for = '1s' }]";
+    let rest =
+        format!("faults = {faults}\noperations = [{writes} {{ at = '2.5s', do = 'get x @ n3' }}]");
+    let report = room("raft", 3, &rest).run("run s.toml --verbose").ended(0).out;
+    assert!(report.contains("n3 commits each entry from 2 to 9"), "{report}");
+}
+
+#[test]
+fn a_partition_that_heals_is_named_if_another_one_stays() {
+    let rest = "operations = [{ at = '100ms', do = 'propose 1 7 @ n1' }]
+        faults = [{ at = '10ms', cut = 'n2 | n1 n3', for = '790ms' },
+                  { at = '600ms', cut = 'n1 | n2 n3', for = '1s' }]";
+    let report = room("paxos", 3, rest).run("run s.toml").ended(0).out;
+    for row in ["fault 1: the partition n2 | n1 n3 heals", "fault 2: the network partition heals"] {
+        assert!(report.contains(row), "{report}");
+    }
+}

@@ -211,6 +211,8 @@ pub struct Turn {
     pub opened: Vec<String>,
     /// The choices that have changed an answer for the first time.
     pub choices: Vec<Choice>,
+    /// Its last short read: the bytes that the call has returned, and those that it could have returned.
+    pub short_read: Option<(usize, usize)>,
     /// With [`End::NeverWaits`]: the loop that may only have waited. See [`Machine::interrupt_loops`].
     pub endless_loop: Option<Loop>,
     /// The busiest thread, each time that the machine has done much work without a moment of rest. This counts only

@@ -117,17 +117,24 @@ pub(super) fn events_near(
             times.iter().map(|at| from.since(*at).max(at.since(to))).min().unwrap_or_default();
         (if group[0].weight == Minor { nearest + MINOR_DISTANCE } else { nearest }, Reverse(from))
     };
-    groups.compact_sort_by_key(distance);
+
+    // A crash between the first and the last time can destroy what the subject needs, so it comes before all others.
+    let is_crash = |group: &Vec<Row>| {
+        let cause = group[0].fault.map(|index| &trace.steps[index].cause);
+        matches!(cause, Some(TraceCause::Fault { kind, .. }) if kind.is_crash())
+    };
+    let is_within = |at: Time| times.iter().any(|it| *it <= at) && times.iter().any(|it| at <= *it);
+    groups.compact_sort_by_key(|group| {
+        (!(is_crash(group) && is_within(group[0].at)), distance(group))
+    });
 
     // What a crash has destroyed stays lost, but an old partition rarely matters. A shrunk run needs all its faults.
     let all = groups.len();
     let mut rows = Vec::new();
     let mut chosen = 0;
     for group in groups {
-        let cause = group[0].fault.map(|index| &trace.steps[index].cause);
-        let is_of_crash = matches!(cause, Some(TraceCause::Fault { kind, .. }) if kind.is_crash());
         let may_matter =
-            is_stalled || is_of_crash || distance(&group).0 <= NEAR || chosen < MIN_NEAR;
+            is_stalled || is_crash(&group) || distance(&group).0 <= NEAR || chosen < MIN_NEAR;
         if may_matter && chosen < MAX_NEAR || trace.details.is_shrunk {
             rows.extend(group);
             chosen += 1;
@@ -403,10 +410,10 @@ fn events(trace: &Trace, index: usize, requests: &[String]) -> Vec<Row> {
     let row = |text, weight| Row::new(step.at, text, weight);
 
     // The end of a crash is left out, because the restart shows it.
-    if let TraceCause::Fault { id, kind, phase, hit, text } = &step.cause {
+    if let TraceCause::Fault { id, kind, phase, .. } = &step.cause {
         let text = match *phase {
             FaultPhase::Starts => fault_sentences::occurs(trace, index),
-            FaultPhase::Heals if !kind.is_crash() => fault_sentences::ends(*kind, hit, text),
+            FaultPhase::Heals if !kind.is_crash() => fault_sentences::heals(trace, index),
             _ => return Vec::new(),
         };
         let text = if id == "0" { text } else { format!("fault {id}: {text}") };

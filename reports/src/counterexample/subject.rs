@@ -21,7 +21,7 @@ use crate::words::{count, cut, wrap};
 use results::summary::SeedViolation;
 use results::trace::Trace;
 use results::trace::programs::Subject;
-use results::{CompactSort, NodeId, Span, Time};
+use results::{CompactSort, NodeId, Span, Time, logs};
 
 /// With the headline and the violation, this many lines fill a first screen.
 const SCREEN: usize = 30;
@@ -32,6 +32,8 @@ const MAX_TITLE: usize = 40;
 const ROUTINE_INDENT: usize = 13;
 /// Equal lines of several nodes within this time are one row.
 const TOGETHER: Span = Span::millis(50);
+/// A program that fails at a read says so within this time.
+const AT_ONCE: Span = Span::millis(2);
 
 pub(super) struct Counterexample {
     title: String,
@@ -82,6 +84,7 @@ impl Counterexample {
             SCREEN.saturating_sub(events.len() + routines.len() + nodes.len()).max(MIN_LINES);
         let focus = choice::Focus { subject, anchors, turns, is_stall };
         let items = choice::choose(items, &focus, room);
+        events.extend(short_reads(trace, &items));
         let title = cut(&subject.title, MAX_TITLE);
         Some(Counterexample {
             title,
@@ -154,6 +157,22 @@ impl Counterexample {
         }
         out + "\n" + &server_timeline::where_to_look(self.has_all_events, layout)
     }
+}
+
+/// The short reads after which a node logs one of these errors at once. Most others do no harm.
+fn short_reads(trace: &Trace, items: &[Item]) -> Vec<Row> {
+    let mut rows = Vec::new();
+    for item in items {
+        if item.kind != Kind::Line || logs::weight(&item.text) != logs::Weight::Error {
+            continue;
+        }
+        let mut reads = trace.details.programs.short_reads.iter();
+        let is_just_before = |at: Time| at <= item.at && item.at.since(at) <= AT_ONCE;
+        let read = reads.rfind(|(at, node, _)| *node == item.node && is_just_before(*at));
+        rows.extend(read.map(|(at, node, text)| Row::named(*at, format!("{node} {text}"))));
+    }
+    rows.dedup_by(|row, before| (row.at, &row.text) == (before.at, &before.text));
+    rows
 }
 
 /// The start and the end of each operation that the checker blames.

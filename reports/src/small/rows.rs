@@ -14,6 +14,9 @@ use results::{CompactSort, Fact, NodeId, Span, Time};
 
 /// A diagram has at most this many rows.
 const MAX: usize = 500;
+/// A sentence names at most this many decisions one by one, and has at most this many clauses.
+const MAX_DECISIONS: usize = 3;
+const MAX_CLAUSES: usize = 6;
 /// The maximum length of the text of a message.
 const QUOTED: usize = 120;
 /// A row gives the arrival of a message that takes this many times as long as the median.
@@ -68,7 +71,8 @@ impl Row {
         let is_lost = self.to.iter().all(|(_, arrives)| !arrives);
         self.is_routine
             && (self.node, &self.to, self.kind) == (earlier.node, &earlier.to, earlier.kind)
-            && ((&self.message, &self.text) == (&earlier.message, &earlier.text)
+            && self.message == earlier.message
+            && (self.text == earlier.text
                 || is_lost && !self.event.is_empty() && self.event == earlier.event)
     }
 }
@@ -359,7 +363,12 @@ fn of_node(
             .map(|action| action.words.clone()),
     );
 
-    // Each fact gives at most one clause.
+    // Each fact gives at most one clause. A node that catches up can claim hundreds in one step.
+    let decided = Vec::from_iter(facts(step).filter_map(|fact| match fact {
+        Fact::Decides { slot, .. } => Some(*slot),
+        _ => None,
+    }));
+    let is_series = decided.len() > MAX_DECISIONS && decided.is_sorted_by(|a, b| a + 1 == *b);
     for fact in facts(step) {
         says.extend(match *fact {
             Fact::Leads { .. } | Fact::Campaigns { .. } | Fact::Follows { .. } => {
@@ -368,6 +377,14 @@ fn of_node(
 
             // A node that restarts claims its old work again.
             _ if restarts => None,
+
+            Fact::Decides { slot, .. } if is_series => (slot == decided[0]).then(|| {
+                format!(
+                    "commits each {} from {slot} to {}",
+                    wording.slot,
+                    decided[decided.len() - 1]
+                )
+            }),
 
             // A decision without an epoch has its real value. The others have a hash.
             Fact::Decides { slot, value, epoch: 0, .. } if wording.has_ballots => {
@@ -400,6 +417,10 @@ fn of_node(
         });
     }
     says.dedup();
+    if says.len() > MAX_CLAUSES {
+        let middle = MAX_CLAUSES / 2..says.len() - 2;
+        says.splice(middle.clone(), [format!("does {} further things", middle.len())]);
+    }
     says
 }
 

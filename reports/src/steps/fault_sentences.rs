@@ -2,7 +2,7 @@
 
 use crate::collect_btree::tree;
 use crate::words::{count, join};
-use results::fault::{Disturbs, FaultKind};
+use results::fault::{Disturbs, FaultKind, FaultPhase};
 use results::sorted::VecSet;
 use results::trace::{Highlight, Trace, TraceCause};
 use results::{CompactSort, NodeId, stored_text};
@@ -51,8 +51,41 @@ pub(crate) fn occurs(trace: &Trace, index: usize) -> String {
     prefix + &fill(&pattern, hit, text).unwrap_or_else(|| text.clone())
 }
 
-/// What happens when a fault ends. `text` is the description in the trace, such as `healed: pause n1`.
-pub(crate) fn ends(kind: FaultKind, hit: &[NodeId], text: &str) -> String {
+/// What happens in the step at this index, in which a fault ends. A partition is named if another one stays.
+pub(crate) fn heals(trace: &Trace, index: usize) -> String {
+    let TraceCause::Fault { id, kind, hit, text, .. } = &trace.steps[index].cause else {
+        return String::new();
+    };
+
+    let mut partitions = Vec::new();
+    for (earlier, step) in trace.steps[..index].iter().enumerate() {
+        match &step.cause {
+            TraceCause::Fault { id, phase: FaultPhase::Heals, .. } => {
+                partitions.retain(|(lasting, _)| *lasting != id);
+            }
+            TraceCause::Fault { id, .. } => {
+                partitions.extend(trace.details.sides.get(&earlier).map(|sides| (id, sides)));
+            }
+            _ => {}
+        }
+    }
+
+    let own = partitions.iter().find(|(lasting, _)| *lasting == id);
+    match own.filter(|_| partitions.len() > 1) {
+        Some((_, sides)) if *kind == FaultKind::OneWayCut => {
+            format!(
+                "the partition from {} to {} heals",
+                nodes(&sides[0]),
+                nodes(&sides[1..].concat())
+            )
+        }
+        Some((_, sides)) => format!("the partition {} heals", groups(sides)),
+        None => ends(*kind, hit, text),
+    }
+}
+
+/// The usual words for the end of a fault. `text` is the description in the trace, such as `healed: pause n1`.
+fn ends(kind: FaultKind, hit: &[NodeId], text: &str) -> String {
     let text = stored_text::healed_fault(text).unwrap_or(text);
     fill(kind.sentences().ends, hit, text).unwrap_or_else(|| format!("no longer {text}"))
 }
@@ -97,14 +130,18 @@ fn separates(sides: &[Vec<NodeId>], is_one_way: bool) -> String {
             let all = sides.concat();
             let overlap = tree::<VecSet<NodeId>, _>(all.iter().copied()).len() < all.len();
             let does = if overlap { "leaves only the links within" } else { "separates" };
-            let group =
-                |side: &Vec<NodeId>| Vec::from_iter(side.iter().map(NodeId::to_string)).join(" ");
-            format!(
-                "a network partition {does} the groups {}",
-                Vec::from_iter(sides.iter().map(group)).join(" | ")
-            )
+            format!("a network partition {does} the groups {}", groups(sides))
         }
     }
+}
+
+/// `n1 n2 | n3`, as in a scenario.
+fn groups(sides: &[Vec<NodeId>]) -> String {
+    let group = |side: &Vec<NodeId>| match side.len() {
+        ..=20 => Vec::from_iter(side.iter().map(NodeId::to_string)).join(" "),
+        _ => nodes(side),
+    };
+    Vec::from_iter(sides.iter().map(group)).join(" | ")
 }
 
 /// `n1, n2 and n3` in the order of their numbers.

@@ -197,7 +197,7 @@ impl<'a> Explainer<'a> {
         };
         let mut words = match *phase {
             FaultPhase::Starts => fault_sentences::occurs(self.trace, index),
-            FaultPhase::Heals => fault_sentences::ends(*kind, hit, text),
+            FaultPhase::Heals => fault_sentences::heals(self.trace, index),
             _ => text.clone(),
         };
         let leaders = hit.iter().filter(|node| incarnations.of(**node).role == Role::Leader);
@@ -408,7 +408,7 @@ fn read_path(by: ReadPath) -> &'static str {
     match by {
         ReadPath::Log => "through the log",
         ReadPath::ReadIndex => "as the leader, at its read index",
-        ReadPath::FollowerReadIndex => "after asking the leader for its index",
+        ReadPath::FollowerReadIndex => "at a read index that it has asked for",
         ReadPath::Lease => "because it has a lease",
         ReadPath::Local => "from its local state",
     }

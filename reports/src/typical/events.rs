@@ -173,7 +173,7 @@ impl Collector<'_> {
 
     /// Adds the start or the end of a fault.
     fn fault(&mut self, index: usize, step: &TraceStep) {
-        let TraceCause::Fault { id, kind, phase, hit, text } = &step.cause else { return };
+        let TraceCause::Fault { id, kind, phase, hit, .. } = &step.cause else { return };
         match *phase {
             FaultPhase::Starts => {
                 let occurs = fault_sentences::occurs(self.trace, index);
@@ -193,7 +193,8 @@ impl Collector<'_> {
 
             // Skip the end of a crash: the restart is already reported.
             FaultPhase::Heals if !kind.is_crash() => {
-                let words = format!("fault {id} ends: {}", fault_sentences::ends(*kind, hit, text));
+                let words =
+                    format!("fault {id} ends: {}", fault_sentences::heals(self.trace, index));
                 self.add(step.at, CONSEQUENCE, words);
             }
             _ => {}
@@ -299,7 +300,8 @@ impl Collector<'_> {
                 if self.announced == Some(node) {
                     self.announced = None;
                 }
-                Some((CONSEQUENCE, format!("is no longer the {}", wording.leader)))
+                let is_known = !self.trace.details.programs.guesses_step_downs;
+                is_known.then(|| (CONSEQUENCE, format!("is no longer the {}", wording.leader)))
             }
             Fact::Transfers { to, .. } => {
                 Some((CONSEQUENCE, format!("transfers its leadership to {}", NodeId(*to))))

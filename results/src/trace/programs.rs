@@ -18,6 +18,10 @@ pub struct Programs {
     pub asked: BTreeMap<RequestId, NodeId>,
     /// The threads that have long been blocked at the end of the run, in words.
     pub blocked: Vec<(NodeId, String)>,
+    /// The reads from a connection that have returned only a part of what had arrived, in words.
+    pub short_reads: Vec<Quote>,
+    /// Whether the logs do not say when a leader steps down, so that the times of these events are only estimates.
+    pub guesses_step_downs: bool,
 }
 
 /// A line of a node, and when it was written.

@@ -11,6 +11,9 @@ pub fn all() -> Vec<Test> {
         NativePython long_a_stall_shows_what_the_nodes_repeat,
         NativePython long_a_story_says_what_a_blocked_node_waits_for,
         NativePython long_a_stale_read_has_the_key_the_node_and_its_answer,
+        NativePython long_a_crash_within_a_transaction_comes_before_nearer_faults,
+        NativePython long_a_short_read_is_shown_with_its_error_and_all_leaders_are_named,
+        NativePython long_no_step_down_is_stated_without_its_pattern,
         NativePython long_catch_up_is_not_judged_if_it_skips_a_node,
         NativePython long_a_leader_that_finishes_is_no_outage,
     ]
@@ -114,6 +117,37 @@ fn long_a_stale_read_has_the_key_the_node_and_its_answer() {
     let (violation, rows) = counterexample.split_once("How it happened").unwrap();
     has(violation, &["70000000"]);
     has(rows, &["about key k", " asks n1: ", " asks n2: ", ": read k", " answered `200 OK "]);
+}
+
+fn long_a_crash_within_a_transaction_comes_before_nearer_faults() {
+    let mut faults = mistakes_of("commit")["forgets-decision"]["faults"].to_string();
+    faults.pop();
+    for _ in 0..6 {
+        faults += ", { at = '100ms', cut = 'n2 | n3', for = '9s' }";
+    }
+    let cluster = Cluster::new("commit", "forgets-decision").under(&(faults + "]"));
+    has(&cluster.command("run cluster.toml").ended(1).out, &["n1 restarts"]);
+}
+
+fn long_a_short_read_is_shown_with_its_error_and_all_leaders_are_named() {
+    let room = room_with("tests/programs/algorithms");
+    let scenario =
+        "title = 'One read'\nprotocol = 'server'\nduration = '12s'\nsettle = '5s'\nseed = 1
+        [server]\nleads = 'I am the leader'\nfollows = 'my leader is {leader}'\nids = ['1', '2', '3']
+        terminals = ['python3 one_read.py 1', 'python3 one_read.py 2', 'python3 one_read.py 3']";
+    room.write("s.toml", scenario);
+
+    let counterexample = first_screen(&room.run("--allow python3 run s.toml").ended(1).out);
+    has(&counterexample, &["n1, n2 and n3 all lead", "n2 | error: truncated response from 3"]);
+    has(&counterexample, &["n2 reads only ", " of 14 bytes in one call (`short-reads`)"]);
+}
+
+fn long_no_step_down_is_stated_without_its_pattern() {
+    let cluster =
+        Cluster::new("raft", "right").under("[{ at = '2s', cut = 'leader | rest', for = '4s' }]");
+    let report = cluster.command("run cluster.toml --verbose").out;
+    assert!(report.matches("becomes the leader").count() > 1, "{report}");
+    lacks(&report, &["no longer the leader", "leaders-overlap"]);
 }
 
 fn long_catch_up_is_not_judged_if_it_skips_a_node() {

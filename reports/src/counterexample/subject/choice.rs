@@ -200,6 +200,7 @@ fn rank_by_content(items: &[Item], focus: &Focus<'_>) -> Vec<Rank> {
             Kind::Line if item.names_other || item.is_of_leader => UNRELATED,
             Kind::Line if logs::weight(&item.text) == Weight::Expected => UNRELATED,
             Kind::Line if focus.is_before_stall() && !is_after_stall => UNRELATED,
+            Kind::Line if is_election && logs::weight(&item.text) == Weight::Error => CAUSE,
             Kind::Line if is_general || since.is_some() => RELATED,
             Kind::Line if logs::weight(&item.text) == Weight::Error && item.at >= first_key => {
                 CONTEXT

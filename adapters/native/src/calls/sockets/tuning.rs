@@ -70,6 +70,8 @@ impl Kernel {
             return None;
         }
         self.takes(Choice::ShortReads);
-        Some(1 + self.draw(Choice::ShortReads, whole as u64 - 1)? as usize)
+        let length = 1 + self.draw(Choice::ShortReads, whole as u64 - 1)? as usize;
+        self.turn.short_read = Some((length, whole));
+        Some(length)
     }
 }

@@ -559,6 +559,13 @@ impl Computer {
     /// Takes the choices, the rules, the obstacle and the refusals of a turn into the state of the run.
     fn collect_evidence(&mut self, turn: &mut Turn, ctx: &mut Ctx<'_>) {
         ctx.shared.choices.taken.extend(turn.choices.iter().copied());
+        let now = ctx.true_now();
+        if let Some(((length, whole), transcript)) =
+            turn.short_read.zip(ctx.shared.evidence.transcript.as_mut())
+        {
+            let text = format!("reads only {length} of {whole} bytes in one call (`short-reads`)");
+            transcript.programs.short_reads.push((now, self.id, text));
+        }
 
         self.has_reported_setup = false;
         turn.rules.iter().for_each(|line| self.read_rule(line, ctx));

@@ -7,6 +7,7 @@ use super::Numbers;
 use crate::json::quoted;
 use checkers::properties::SINGLE_LEADER;
 use checkers::safety::SingleLeader;
+use sim_core::words::join;
 use sim_core::{NodeId, Violation};
 
 /// How a node has said something.
@@ -351,7 +352,13 @@ impl Shard {
             self.has_followers || election == Election::OnlyFollowers || lacks_epochs;
         beliefs().find_map(|(node, belief)| match belief {
             Belief::Leads if node != leader && must_step_down => {
-                Some(format!("{leader} and {node} both lead"))
+                let leaders = beliefs().filter(|(_, belief)| *belief == Belief::Leads);
+                let names = Vec::from_iter(leaders.map(|(node, _)| node.to_string()));
+                Some(format!(
+                    "{} {} lead",
+                    join(&names),
+                    if names.len() > 2 { "all" } else { "both" }
+                ))
             }
             Belief::Follows(other) if other != leader => {
                 Some(format!("{leader} leads, but {node} follows {other}"))

@@ -52,6 +52,12 @@ struct Sent {
 }
 
 impl Sent {
+    /// Whether it ends with a line or a JSON object. In HTTP and similar protocols, more follows after CR LF.
+    fn is_complete(&self) -> bool {
+        let end = self.parts.last().map_or(&[][..], |part| &part.0[..]);
+        end.ends_with(b"}") || end.ends_with(b"\n") && !end.ends_with(b"\r\n")
+    }
+
     fn text(&self, secrets: &Secrets) -> String {
         let bytes = Vec::from_iter(self.parts.iter().flat_map(|part| part.0.iter().copied()));
         secrets.mask(&readable(&bytes))
@@ -95,7 +101,8 @@ impl Transcript {
             }
             if bytes.is_some() {
                 let latest = self.latest.entry((ends[0], segment.from)).or_insert(index);
-                let is_same_write = |sent: &Sent| at.since(sent.message.at) <= ONE_WRITE;
+                let is_same_write =
+                    |sent: &Sent| at.since(sent.message.at) <= ONE_WRITE && !sent.is_complete();
                 index =
                     if self.sent.get(*latest).is_some_and(is_same_write) { *latest } else { index };
                 *latest = index;
@@ -121,6 +128,11 @@ impl Transcript {
 
     /// Records that a packet from `ends[0]` has reached `ends[1]`. A `connect` has succeeded only with its answer.
     pub(crate) fn on_arrived(&mut self, [from, to]: [NodeId; 2], packet: &Packet, at: Time) {
+        // What the receiver writes next can be its response, so that starts a new message.
+        if let (Packet::Tcp(segment), Some((_, Some(_)))) = (packet, key_and_bytes(packet)) {
+            self.latest.remove(&(to, segment.to));
+        }
+
         let (key, fate) = match (packet, key_and_bytes(packet)) {
             (_, Some((key, Some(_)))) => (([from, to], key), Fate::Arrived(at)),
             (Packet::Tcp(segment), _) if segment.is_reply => {
@@ -309,6 +321,30 @@ impl RunState {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_line_or_a_response_starts_a_new_message() {
+        let [n1, n2] = [NodeId(0), NodeId(1)];
+        let mut transcript = Transcript::default();
+        let writes = [
+            (false, "{\"tx\": 1}"),
+            (false, "prepare 2\n"),
+            (false, "PUT /k HTTP/1.1\r\n\r\n"),
+            (false, "7"),
+            (true, "ok"),
+            (false, "next"),
+        ];
+        for (number, (is_reply, text)) in (1..).zip(writes) {
+            let ([from, to], ends) = if is_reply { ([2, 1], [n2, n1]) } else { ([1, 2], [n1, n2]) };
+            let body = Body::Data(Bytes(text.as_bytes().into()));
+            let segment = sockets::Segment { from, to, port: 80, is_reply, number, ack: 0, body };
+            let packet = Packet::Tcp(segment);
+            transcript.on_sent(ends, &packet, Time::ZERO);
+            transcript.on_arrived(ends, &packet, Time::ZERO);
+        }
+        let parts = Vec::from_iter(transcript.sent.iter().map(|sent| sent.parts.len()));
+        assert_eq!(parts, [1, 1, 2, 1, 1]);
+    }
 
     #[test]
     fn only_the_readable_part_of_a_message_remains() {

@@ -88,6 +88,9 @@ impl RunState {
         outcome.program.fault_free_runs = std::mem::take(&mut self.fault_free_run.used);
         self.report_faults_without_effect(outcome);
         self.drop_wait_after_finish(outcome);
+        if self.guesses_step_downs() {
+            outcome.counts.remove("leaders-overlap");
+        }
         std::mem::take(&mut self.evidence.rules).report(outcome, trace.as_mut());
 
         // Add the details that explain a violation.
@@ -145,11 +148,19 @@ impl RunState {
         }
     }
 
+    /// Without the pattern `follows`, an old leader counts as deposed when a newer one appears, which is a guess.
+    fn guesses_step_downs(&self) -> bool {
+        self.settings.roles.nodes.iter().any(|role| {
+            role.pattern(Statement::Leads).is_some() && role.pattern(Statement::Follows).is_none()
+        })
+    }
+
     /// Adds the first start of each node and the highlights of the machines to the trace.
     fn complete_trace(&mut self, trace: &mut Trace, outcome: &Outcome) {
         trace.is_of_servers = true;
         trace.details.tester = self.settings.tester;
         self.add_subjects(trace, outcome);
+        trace.details.programs.guesses_step_downs = self.guesses_step_downs();
         for (node, past) in (0..).map(NodeId).zip(&self.nodes) {
             if let Some(at) = past.first_start {
                 trace.details.started.insert(node, at);
