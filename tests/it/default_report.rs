@@ -24,7 +24,7 @@ const TWO_BYZANTINE_NODES: &str = r#"title    = "Two of four PBFT replicas equiv
 protocol = "pbft"
 nodes    = 4
 duration = "3s"
-seeds    = 3
+seeds    = 8
 faults   = [{ at = "1s", equivocate = "n1 n2" }]
 "#;
 

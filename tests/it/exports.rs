@@ -19,7 +19,11 @@ fn exported(text: &str, options: &str, property: &str) -> (bool, String) {
         room.run(&format!("run small.toml --format json --export jepsen-edn=ops.edn {options}"));
     let run = said.json();
     let broken = run["broken"].as_array().expect("a list");
-    (!broken.iter().any(|one| one["property"] == property), room.read("ops.edn"))
+
+    // The export ends with the run, so it lacks the final reads.
+    let is_exported = |why: &str| !why.starts_with("after the run");
+    let mut own = broken.iter().filter(|one| one["property"] == property);
+    (!own.any(|one| one["why"].as_str().is_some_and(is_exported)), room.read("ops.edn"))
 }
 
 #[test]
@@ -63,7 +67,8 @@ fn long_transactions_on_lists_are_judged_alike() {
 #[ignore = "`.ci/run` runs it"]
 fn long_the_bank_is_judged_alike() {
     for seed in 0..4 {
-        let text = scenario("two-phase-commit", "bank", "");
+        let text =
+            scenario("two-phase-commit", "bank", "").replace("operations = 7", "operations = 20");
         let (holds, history) = exported(&text, &format!("--seed {seed}"), "audits-add-up");
         assert!(holds, "seed {seed}: {history}");
         Peer::named("bank").accepts(&history.as_str().into());

@@ -274,8 +274,8 @@ fn failures_that_cannot_be_kept_are_told_all_the_same() {
 #[ignore = "`.ci/run` runs it"]
 fn long_the_first_violation_of_a_run_is_the_one_that_is_explained() {
     let room = Room::new();
-    let said = room.run("run raft/soak --seeds 9 --bug vote-ignores-log").ended(1).out;
-    let first = said.find(" failed in seed 1").map(|end| &said[..end]);
+    let said = room.run("run raft/soak --seeds 5..9 --bug vote-ignores-log").ended(1).out;
+    let first = said.find(" failed in seed 5").map(|end| &said[..end]);
     assert!(first.is_some_and(|text| text.ends_with("leader-completeness")), "{said}");
     let later = said.find("Other violations").expect("what followed");
     assert!(said[later..].contains("state-machine-safety failed in this run:"), "{said}");

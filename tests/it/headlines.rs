@@ -3,7 +3,7 @@
 use crate::counterexamples::page;
 use crate::sandbox::Room;
 
-const SEARCH: &str = "fuzz two-phase-commit --bug timeout-abort-when-prepared --seeds 20";
+const SEARCH: &str = "fuzz two-phase-commit --bug timeout-abort-when-prepared --seeds 1..21";
 
 /// The property of the first counterexample in a report.
 fn lead(text: &str) -> &str {
@@ -46,7 +46,7 @@ fn long_a_search_and_its_replay_lead_with_the_well_known_property_and_name_one_s
 #[ignore = "`.ci/run` runs it"]
 fn long_a_run_that_is_not_shrunk_leads_like_its_replay_and_keeps_its_json() {
     let room = Room::new();
-    let command = "run two-phase-commit/swarm --bug timeout-abort-when-prepared --seeds 1";
+    let command = "run two-phase-commit/swarm --bug timeout-abort-when-prepared --seeds 1..2";
     let json = room.run(&format!("{command} --format json")).ended(1).json();
     assert_eq!(json["broken"][0]["property"], "never-alone");
 

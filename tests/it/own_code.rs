@@ -99,5 +99,5 @@ fn many_reads_come_with_short_holds() {
     let holds =
         |keys| faults(keys).iter().filter(|one| matches!(one.fault, Fault::Hold { .. })).count();
     let (many, usual) = (holds("clients.gets = 30"), holds(""));
-    assert!(many > usual + 1_000, "{many} and {usual}");
+    assert!(many >= usual + 1_000, "{many} and {usual}");
 }

@@ -193,7 +193,14 @@ impl Run {
         let (before, after) = self.rows().split_at(number(height) / 2);
         if number(height).is_multiple_of(2) {
             let is_earlier = |row: &Value| self.cause_of(row) < step;
-            return before.iter().all(is_earlier) && !after.iter().any(is_earlier);
+
+            // Without an arrow, the page does not say when a row at the end of its fsync got its event.
+            let is_open = |row: &Value| {
+                let is_synced = self.step(&row["step"])["cause"]["is"] == "synced";
+                is_synced && self.cause_of(row) == number(&row["step"])
+            };
+            return before.iter().all(|row| is_earlier(row) || is_open(row))
+                && !after.iter().any(is_earlier);
         }
 
         let own = number(&after[0]["step"]);

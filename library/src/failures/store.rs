@@ -315,11 +315,6 @@ impl<'a> FailureStore<'a> {
         typical::choose(&self.with_faults())
     }
 
-    /// The first seed among those in which the written faults acted.
-    pub fn first_seed(&self) -> Option<u64> {
-        self.with_faults().first().map(|candidate| candidate.seed)
-    }
-
     fn with_faults(&self) -> Vec<Candidate> {
         let Ok(all) = self.candidates.lock() else { return Vec::new() };
         let min = all.values().map(|(.., idle)| *idle).min();

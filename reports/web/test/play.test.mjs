@@ -127,7 +127,7 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     };
 
     const blocked = await at("two-phase-blocks", 4);
-    assert.deepEqual(await labels(blocked, ".node.blocked"), ["n2, in doubt, holds locks", "n3, in doubt, holds locks"]);
+    assert.deepEqual(await labels(blocked, ".node.blocked"), ["n2, in doubt, holds locks", "n4, in doubt, holds locks"]);
     assert.deepEqual(await texts(blocked, ".arrow text"), ["inquiry: lost"]);
 
     await goTo(blocked, 0);

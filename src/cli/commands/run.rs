@@ -416,7 +416,7 @@ impl Batch<'_> {
 
         // A failure comes first, then an undecided run, then a violation that was expected.
         let failed = summary.failures().chain(&summary.undecided).chain(&summary.broken).next();
-        let passed = summary.small.as_ref().map(|run| run.seed).or(store.first_seed());
+        let passed = summary.small.as_ref().map(|run| run.seed).or(store.typical_seed());
         let seed = failed.map(|violation| violation.seed).or(passed).unwrap_or(summary.first_seed);
 
         // Each member adds its suffix to the names. A trace is for scripts, which look for the name that they gave.

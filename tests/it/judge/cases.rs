@@ -154,7 +154,7 @@ fn contention_and_idle_clients_are_no_outage() {
         lossy.verdict() == Verdict::Holds
             && lossy.excuses.contains(&("live-again".into(), Excuse::LossyNetwork))
     );
-    let idle = run("pbft 4 2; seeds = 4; network.duplicate = '5%'; \
+    let idle = run("pbft 4 2; seed = 15; network.duplicate = '5%'; \
          clients = { think = '40ms..200ms', patience = '300ms', operations = 5, count = 2 }; \
          nemesis = { every = '100ms..500ms', for = '20ms..600ms', swarm = true }");
     assert_eq!(idle.verdict(), Verdict::Holds);

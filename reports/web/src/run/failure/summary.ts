@@ -2,7 +2,7 @@
 
 import { command } from "../../page/command";
 import { foreign, make } from "../../page/dom";
-import { label, shown } from "../../page/words";
+import { label, plainLines, shown } from "../../page/words";
 import { type Run, violated } from "../model/run";
 import type { Origin } from "../format";
 import { caveats, isDemonstration, meaning, reason, verdictLine } from "../panes/header";
@@ -36,7 +36,7 @@ export function otherProperties(run: Run, { firstInvariant }: Origin, { others }
   const lines = others.map(({ property, why }) => {
     const name = make("b", { class: "fails" }, `✗ ${label(property, 80)}`);
     const verb = property === firstInvariant ? " failed first" : " also fails";
-    return make("li", { title: shown(why, 1000) }, name, verb, why === "" ? "" : ": ", foreign(why, 1000));
+    return make("li", { title: shown(why, 1000) }, name, verb, why === "" ? "" : ": ", foreign(plainLines(why).join(" "), 1000));
   });
 
   return make("ul", { class: "others" }, explained, ...lines);
