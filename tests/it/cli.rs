@@ -314,8 +314,17 @@ fn a_trace_of_a_seed_is_the_same_whoever_writes_it() {
     room.run("run small.toml --seed 1 --trace run.jsonl").ended(0);
     room.run("replay small.toml --seed 1 --trace replay.jsonl").ended(0);
     assert_eq!(room.read("run.jsonl"), room.read("replay.jsonl"));
-    room.run("run small.toml --seeds 1..3 --trace first.jsonl").ended(0);
-    assert_eq!(room.read("first.jsonl"), room.read("run.jsonl"));
+
+    let seed =
+        typical_seed(&room.run("run small.toml --seeds 1..3 --trace run.jsonl").ended(0).out);
+    room.run(&format!("replay small.toml --seed {seed} --trace replay.jsonl")).ended(0);
+    assert_eq!(room.read("run.jsonl"), room.read("replay.jsonl"));
+}
+
+/// The seed of the run that a report describes.
+fn typical_seed(report: &str) -> String {
+    let (_, rest) = report.split_once("a typical run (seed ").expect(report);
+    rest.chars().take_while(char::is_ascii_digit).collect()
 }
 
 #[test]
@@ -323,8 +332,9 @@ fn the_page_of_a_run_is_the_same_whoever_writes_it() {
     let room = Room::new();
     room.write("small.toml", SMALL);
     let said = room.run("run small.toml --seeds 1..4 --report run.html").ended(0);
-    assert!(said.err.contains("wrote the HTML report of seed 1 to run.html"), "{}", said.err);
-    room.run("replay small.toml --seed 1 --report replay.html").ended(0);
+    let seed = typical_seed(&said.out);
+    assert!(said.err.contains(&format!("report of seed {seed} to run.html")), "{}", said.err);
+    room.run(&format!("replay small.toml --seed {seed} --report replay.html")).ended(0);
     let page = room.read("run.html");
     assert!(page.starts_with("<!doctype html>") && page.len() < 1_000_000, "{}", page.len());
 
