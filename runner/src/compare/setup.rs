@@ -5,8 +5,7 @@ use crate::run::Runner;
 use scenarios::format;
 use sim_core::SpanRange;
 use sim_core::compared::{Compared, Contender};
-use sim_core::fault::{Disturbs, FaultKind};
-use sim_core::fault::{Role, Target};
+use sim_core::fault::{Disturbs, FaultKind, Role, Target};
 use sim_core::settings::NetworkSettings;
 use sim_core::sites::Sites;
 use sim_core::summary::Summary;
@@ -148,9 +147,10 @@ fn written_faults(runner: &Runner<'_>) -> String {
         shown.push(format!("and {} more", faults.len() - shown.len()));
     }
 
-    // Two protocols can have different names for the same role.
+    // Two protocols can have different names for the same role. The text has those of the scenario's first one.
+    let first = runner.catalogue.get(&runner.scenario.subjects[0].protocol);
     let mut text = shown.join("; ");
-    for (name, target) in &runner.protocol().info().roles {
+    for (name, target) in first.iter().flat_map(|protocol| &protocol.info().roles) {
         match target {
             Target::The(Role::Leader) => text = text.replace(&format!(" {name}"), " leader"),
             Target::A(Role::Follower) => text = text.replace(&format!(" {name}"), " a-follower"),
