@@ -29,6 +29,8 @@ pub use sim_core::observe::{ClientCause, FaultPhase};
 #[doc(inline)]
 pub use sim_core::own_measure;
 #[doc(inline)]
+pub use sim_core::premises::{Past, Steps, because};
+#[doc(inline)]
 pub use sim_core::{
     Cause, Effect, Evidence, Fact, Highlight, Invariant, Machine, NodeSet, Nodes, Property, Safety,
     SettingWarning, Step, Violation,

@@ -7,7 +7,7 @@
 //! | plant bugs that the tests must find | [`planted_bugs!`] |
 //! | respond to clients | [`Request`], [`RequestId`], and the key-value store [`Kv`] with [`KvOp`] and [`KvReply`] |
 //! | let splitbrain check the events that nodes report | [`Fact`], [`SingleLeader`], [`Agreement`], [`ExactlyOnce`] |
-//! | check a property of your own | a [`Property`], and an [`Invariant`] with [`Step`], [`Nodes`] and [`Violation`] |
+//! | check a property of your own | a [`Property`], and an [`Invariant`] with [`Step`], [`Nodes`] and [`Violation`]; [`because`] explains it |
 //! | run without clients | [`NoService`] |
 //! | write another service | [`Service`], [`Client`], [`Answer`], [`Model`] |
 //! | test | [`fuzz`](fn@fuzz), [`explore`](fn@explore), [`Nemesis`], [`SpanRange`], [`Chance`] |
@@ -30,5 +30,5 @@ pub use scenarios::format::Nemesis;
 pub use sim_core::fault::FaultKind;
 pub use sim_core::{
     Answer, Chance, Client, Context, Effect, Fact, Invariant, NoOptions, NodeId, Nodes, Process,
-    Property, Request, RequestId, Service, Span, SpanRange, Step, Time, Violation,
+    Property, Request, RequestId, Service, Span, SpanRange, Step, Time, Violation, because,
 };

@@ -8,6 +8,7 @@
 pub(crate) mod arrows;
 pub(crate) mod caption;
 pub(crate) mod causal_past;
+pub(crate) mod chain;
 mod follow_value;
 pub(crate) mod nodes;
 pub(crate) mod outline;
@@ -90,7 +91,9 @@ pub fn text(
         return out;
     }
 
-    // Write the heading. If something has failed to happen, no step "led to" the violation.
+    // The chain of reasons comes first, and then the heading of the diagram. If something has failed to happen, no
+    // step "led to" the violation.
+    out += &chain::text(&outline, layout);
     let has_cause = violation.step.is_some() || !involved(violation).is_empty();
     let how = if has_cause { "led to" } else { "before" };
     let past = &trace.steps[..=outline.acts.end];
@@ -120,9 +123,11 @@ pub fn text(
         out += &services::text(violation, trace, layout);
     }
 
-    // The clues, the earlier events and the log come last.
+    // The clues, the earlier events and the log come last. A chain of reasons has the earlier events that matter.
     out += &clues(violation, trace, layout);
-    out += &events("Earlier in this run", &highlights(violation, trace), layout);
+    if is_verbose || outline.chain.is_empty() {
+        out += &events("Earlier in this run", &highlights(violation, trace), layout);
+    }
     out + &log(past, &outline.columns, layout)
 }
 

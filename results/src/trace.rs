@@ -5,6 +5,7 @@ mod details;
 mod label;
 mod narration;
 mod period;
+mod premises;
 #[doc(hidden)]
 pub mod programs;
 mod shown;
@@ -22,6 +23,7 @@ pub use {
     self::causes::{Arrow, Sequence},
     self::label::{Label, Tone},
     self::narration::{Action, ActionKind, Narration, Topic, Variable},
+    self::premises::{Argument, Premise},
     self::stores::{DiskState, LogEntry},
     details::Recorded,
 };

@@ -31,6 +31,7 @@ pub mod node_set;
 pub mod nodes;
 pub mod observe;
 pub mod policy;
+pub mod premises;
 pub mod process;
 pub mod random;
 pub mod reach;
@@ -66,6 +67,7 @@ pub use node_set::NodeSet;
 pub use nodes::Nodes;
 pub use observe::{Cause, ClientCause, ClientStep, FaultStep, Machine, Observer, Step};
 pub use policy::ClientPolicy;
+pub use premises::{Past, because};
 pub use process::Phrases;
 pub use process::{
     Abilities, Byzantine, Config, Data, NoOptions, NodeId, Op, Process, Reply, Reporting,

@@ -40,8 +40,10 @@ impl Property {
         Property { sentence, ..self }
     }
 
-    /// A violation of this property. `why` names the facts that contradict each other.
+    /// A violation of this property. `why` names the facts that contradict each other. To show the steps that made
+    /// them, call [`because`](crate::because) first.
     pub fn violation(self, why: impl Into<String>) -> Violation {
+        crate::premises::assign(self.name);
         Violation { property: self.name, why: why.into() }
     }
 

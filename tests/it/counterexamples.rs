@@ -286,3 +286,11 @@ fn open_first_bug(room: &Room, file: &str) {
         room.write(file, BASE64_STANDARD.decode(packed).expect("base64"));
     }
 }
+
+#[test]
+fn the_steps_of_a_ring_election_have_the_state_of_their_node() {
+    let page = shrunk("ring --bug ring-list-duplicate");
+    let mut fields = steps(&page).iter().map(|step| &step["node"]["fields"][0]);
+    assert!(fields.clone().all(|field| field["name"] == "state"), "{page}");
+    assert!(fields.any(|field| field["before"] != field["after"]), "{page}");
+}

@@ -14,7 +14,8 @@
 //! | [`determinism`] | the same output with any number of threads, and from every build |
 //! | [`explore`] | the search of all orders of events: its reductions, its failures and its limits |
 //! | [`journeys`] | the whole output of the four uses, for each main algorithm |
-//! | [`stories`] | what every counterexample has; the order of properties; the states and disks of a page |
+//! | [`chains`] | the facts from which a violation follows |
+//! | [`counterexamples`] | what every counterexample has; the order of properties; the states and disks of a page |
 //! | [`headlines`] | the first lines of a failure: the algorithm, the search, the leading property, one seed |
 //! | [`first_steps`] | the further commands of a newcomer, for each main algorithm; `--set` |
 //! | [`exports`] | exported histories, judged by checkers that are not ours |
@@ -62,6 +63,7 @@ mod bad_input;
 mod benchmarks;
 mod catalogue;
 mod causes;
+mod chains;
 mod checkout;
 mod cli;
 mod command_line_mistakes;

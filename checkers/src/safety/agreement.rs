@@ -3,7 +3,9 @@
 use super::Ring;
 use crate::properties::AGREEMENT;
 use sim_core::context::Kinds;
-use sim_core::{Evidence, Fact, Invariant, NodeId, Nodes, Process, Step, Violation, Wording};
+use sim_core::{
+    Evidence, Fact, Invariant, NodeId, Nodes, Process, Step, Violation, Wording, because,
+};
 use std::collections::BTreeMap;
 
 /// How many slots are remembered. A conflict in an older slot is not detected.
@@ -31,6 +33,45 @@ pub struct Agreement {
 #[cold]
 fn name_of(epoch: u64, wording: &Wording) -> String {
     wording.of_epoch(epoch).unwrap_or_else(|| format!("epoch {epoch}"))
+}
+
+/// Cites that the node of the violating step has decided another value than the node `first`.
+#[cold]
+pub fn cite_decision(first: NodeId, slot: u64) {
+    because(move |past| {
+        let decisions =
+            past.claimed(|fact| matches!(*fact, Fact::Decides { slot: its, .. } if its == slot));
+        decisions.by(first).first(format!("decides slot {slot}"));
+        past.now(format!("decides another value for slot {slot}"));
+    });
+}
+
+/// Cites that the node of the violating step has another state after a slot than the node `first`.
+#[cold]
+pub fn cite_state(first: NodeId, slot: u64) {
+    because(move |past| {
+        let reaches = |fact: &Fact| match *fact {
+            Fact::Decides { slot: its, .. } | Fact::Installs { slot: its, .. } => its == slot,
+            _ => false,
+        };
+        past.claimed(reaches).by(first).first(format!("reaches its state after slot {slot}"));
+
+        // A state that was not computed from the start has come from a snapshot.
+        let loads = |fact: &Fact| matches!(fact, Fact::Installs { .. } | Fact::Recovers { .. });
+        past.claimed(loads).by(past.node()).last("takes its state from a snapshot");
+        past.now(format!("has another state after slot {slot}"));
+    });
+}
+
+/// Cites that the node of the violating step executes a slot which does not follow its `last` one.
+#[cold]
+pub fn cite_gap(last: u64, slot: u64) {
+    because(move |past| {
+        let decisions =
+            past.claimed(|fact| matches!(*fact, Fact::Decides { slot, .. } if slot == last));
+        decisions.by(past.node()).last(format!("executes slot {last}"));
+        past.now(format!("executes slot {slot} next"));
+    });
 }
 
 impl Agreement {
@@ -81,6 +122,7 @@ impl Agreement {
             Some((first, before, first_value)) if first_value != value => {
                 let epoch = name_of(epoch, wording);
                 let before = name_of(before, wording);
+                cite_decision(first, slot);
                 return Err(format!(
                     "{node} decided {value:016x} for slot {slot} in {epoch}, \
                      but {first} had decided {first_value:016x} in {before}"
@@ -97,6 +139,8 @@ impl Agreement {
         match known.state {
             None => known.state = Some((node, state)),
             Some((first, first_state)) if first_state != state => {
+                cite_state(first, slot);
+
                 // Only the hashes of the states are known, and letters say as much about them.
                 return Err(format!("{node} has state `B` after slot {slot}, but {first} had `A`"));
             }

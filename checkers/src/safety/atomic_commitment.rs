@@ -4,7 +4,7 @@
 use crate::properties::{OUTCOME_STANDS, OUTCOMES_AGREE};
 use sim_core::context::Kinds;
 use sim_core::fact::Number;
-use sim_core::{Evidence, Fact, Invariant, NodeId, Nodes, Process, Step, Violation};
+use sim_core::{Evidence, Fact, Invariant, NodeId, Nodes, Process, Step, Violation, because};
 use std::collections::BTreeMap;
 
 /// How many outcomes are remembered. Outcomes of older transactions are not checked.
@@ -22,6 +22,19 @@ pub struct AtomicCommitment {
 
 fn outcome(commits: bool) -> &'static str {
     if commits { "committed" } else { "aborted" }
+}
+
+/// Cites that the node of the violating step `commits` a transaction, or aborts it, unlike the node `other`.
+#[cold]
+fn cite_outcomes(other: NodeId, transaction: u64, name: String, commits: bool) {
+    because(move |past| {
+        let [now, before] = if commits { ["commits", "aborts"] } else { ["aborts", "commits"] };
+        let opposite = Fact::Concludes { transaction, commits: !commits };
+        past.claimed(|fact| *fact == opposite)
+            .by(other)
+            .first(format!("{before} transaction {name}"));
+        past.now(format!("{now} transaction {name}"));
+    });
 }
 
 impl AtomicCommitment {
@@ -59,6 +72,7 @@ impl AtomicCommitment {
             let before = outcome(!commits);
             let now = outcome(commits);
             let decision = format!("{node} {now} transaction {name}");
+            cite_outcomes(*other, transaction, name.to_string(), commits);
             let violation = if *other == node {
                 OUTCOME_STANDS.violation(format!("{decision}, but it had {before} it earlier"))
             } else {

@@ -43,6 +43,9 @@ impl<P: Elects> Invariant<P> for LeadersAgree {
             return Ok(());
         }
         let conflict = disagreement(&self.0.beliefs);
+        let (first, leader) = self.0.beliefs[0];
+        let second = self.0.beliefs.iter().find(|(_, other)| *other != leader);
+        self.0.cite(&[first, second.map_or(first, |(node, _)| *node)]);
         Err(LEADERS_AGREE.violation(format!("{conflict}, {}", self.0.circumstances(step.at))))
     }
 
@@ -69,9 +72,9 @@ fn disagree(beliefs: &Beliefs) -> bool {
 /// Describes beliefs that `disagree`.
 fn disagreement(beliefs: &Beliefs) -> String {
     let (first, leader) = beliefs[0];
-    let first_belief = belief(first, leader);
+    let first_belief = format!("{first} {}", belief(first, leader));
     match beliefs.iter().find(|(_, other)| *other != leader) {
-        Some(&(second, other)) => format!("{first_belief}, but {}", belief(second, other)),
+        Some(&(second, other)) => format!("{first_belief}, but {second} {}", belief(second, other)),
         None if leader.is_some() => format!("{first_belief}, which is down"),
         None => first_belief,
     }
@@ -86,9 +89,9 @@ fn lower_leader(beliefs: &Beliefs) -> Option<(NodeId, NodeId)> {
 
 fn belief(node: NodeId, leader: Option<NodeId>) -> String {
     match leader {
-        Some(leader) if leader == node => format!("{node} leads"),
-        Some(leader) => format!("{node} follows {leader}"),
-        None => format!("{node} knows no leader"),
+        Some(leader) if leader == node => "leads".to_owned(),
+        Some(leader) => format!("follows {leader}"),
+        None => "knows no leader".to_owned(),
     }
 }
 
@@ -115,6 +118,7 @@ impl<P: Elects> Invariant<P> for HighestLeads {
         if self.0.has_lasting_fault() {
             why = format!("{why}, {}", self.0.circumstances(step.at));
         }
+        self.0.cite(&[lower, highest]);
         Err(HIGHEST_LEADS.violation(why))
     }
 

@@ -3,7 +3,9 @@
 use super::Ring;
 use crate::properties::EXACTLY_ONCE;
 use sim_core::context::Kinds;
-use sim_core::{Evidence, Fact, Invariant, NodeId, Nodes, Process, Step, VecMap, Violation};
+use sim_core::{
+    Evidence, Fact, Invariant, NodeId, Nodes, Process, RequestId, Step, VecMap, Violation, because,
+};
 
 /// How many requests of each client are remembered. A second execution of an older request is not detected.
 const REQUESTS: usize = 4_096;
@@ -14,6 +16,20 @@ pub struct ExactlyOnce {
     /// By client: the slots at which its requests were executed.
     clients: VecMap<NodeId, Ring<Option<u64>, REQUESTS>>,
     checked: u64,
+}
+
+#[cold]
+fn cite_executions(id: RequestId, earlier: u64, slot: u64) {
+    because(move |past| {
+        let executes = |fact: &Fact| match *fact {
+            Fact::Executes { slot, client, number } => {
+                (slot, NodeId::client(client), number) == (earlier, id.client, id.number)
+            }
+            _ => false,
+        };
+        past.claimed(executes).first(format!("executes {id} at slot {earlier}"));
+        past.now(format!("executes {id} at slot {slot}"));
+    });
 }
 
 impl ExactlyOnce {
@@ -27,6 +43,7 @@ impl ExactlyOnce {
         match self.clients.entry(client).or_default().at(u64::from(number) + 1) {
             Some(earlier @ None) => *earlier = Some(slot),
             Some(Some(earlier)) if *earlier != slot => {
+                cite_executions(RequestId { client, number }, *earlier, slot);
                 return Err(format!(
                     "request {number} of {client} was executed at slot {slot} and at slot {earlier}"
                 ));

@@ -2,7 +2,9 @@
 
 use crate::properties::SINGLE_LEADER;
 use sim_core::context::Kinds;
-use sim_core::{Evidence, Fact, Invariant, NodeId, Nodes, Process, Step, VecMap, Violation};
+use sim_core::{
+    Evidence, Fact, Invariant, NodeId, Nodes, Process, Step, VecMap, Violation, because,
+};
 
 /// How many epochs are remembered. A second leader of an older epoch is not detected.
 const EPOCHS: usize = 4_096;
@@ -31,6 +33,13 @@ impl SingleLeader {
         self.checked += 1;
         match self.leaders.get(&epoch) {
             Some(first) if *first != node => {
+                let first = *first;
+                because(move |past| {
+                    past.claimed(|fact| *fact == Fact::Leads { epoch })
+                        .by(first)
+                        .first("becomes the leader");
+                    past.now(format!("becomes the leader of the same epoch as {first}"));
+                });
                 return Err(format!("{node} leads epoch {name}, but {first} has already led it"));
             }
             Some(_) => {}

@@ -15,6 +15,7 @@ use sim_core::history::History;
 use sim_core::measure::Measures;
 use sim_core::observe::{ClientState, Detail, Lost, Partition};
 use sim_core::outcome::Outcome;
+use sim_core::premises::Arguments;
 use sim_core::reach::Reach;
 use sim_core::trace::{Trace, Undescribed};
 use sim_core::{
@@ -42,6 +43,8 @@ pub(super) struct General {
     pub measures: Measures,
     /// The first violation of each invariant.
     pub violations: Vec<TimedViolation>,
+    /// The facts behind these violations. Only a run whose trace has details looks them up.
+    pub arguments: Option<Arguments>,
     pub catch_up: CatchUp,
     pub order: Order,
     pub voters: Voters,
@@ -56,6 +59,7 @@ impl General {
         let heal = job.plan.heal;
         let extras = job.extras;
         let trace = extras.trace.empty_trace(extras.period);
+        let arguments = trace.iter().any(|trace| !trace.is_outline()).then(Arguments::default);
         let recording =
             (extras.digest == DigestDetail::EachStep).then(|| Recording::with(extras.breakpoint));
         let is_recorded = trace.is_some() || recording.is_some() || extras.coverage;
@@ -71,6 +75,7 @@ impl General {
             digest: (extras.digest != DigestDetail::Off).then(Digest::default),
             measures,
             violations: Vec::new(),
+            arguments,
             catch_up: CatchUp::new(heal, in_order),
             order: Order::default(),
             voters: Voters::default(),
@@ -86,8 +91,19 @@ impl General {
     #[cold]
     fn report(&mut self, violation: Violation, at: Time, step: u64) {
         if self.violations.iter().all(|known| known.violation.property != violation.property) {
+            if let Some(arguments) = &mut self.arguments {
+                arguments.conclude(violation.property, step);
+            }
             self.violations.push(TimedViolation { violation, at, step });
         }
+    }
+
+    /// Prepares for the checks of a step. Returns where to record the step, if a counterexample can show it.
+    #[inline(never)]
+    fn begin_checks(&mut self, node: NodeId) -> Option<&mut Arguments> {
+        let arguments = self.arguments.as_mut()?;
+        arguments.begin_step(node);
+        matches!(&self.records, Some((Some(trace), ..)) if trace.wants_texts()).then_some(arguments)
     }
 
     /// Adds the digest and the common measures to the outcome.
@@ -175,6 +191,12 @@ impl<P: Protocol> Observer<P> for Observers<P> {
         self.general.measures.observe(nodes, step);
         self.history.observe(nodes, step);
 
+        if self.general.arguments.is_some()
+            && let Some(arguments) = self.general.begin_checks(step.node)
+        {
+            arguments.observe(step);
+        }
+
         // Check only honest nodes, because no promise covers what a Byzantine node believes or claims.
         let is_honest = !nodes.is_byzantine(step.machine);
         if is_honest || self.checks_byzantine_nodes {
@@ -199,6 +221,9 @@ impl<P: Protocol> Observer<P> for Observers<P> {
         general.digest.client(step);
         general.measures.client(step);
         self.history.client(step);
+        if let Some(arguments) = &mut general.arguments {
+            arguments.begin_step(client);
+        }
         self.safety.check_client(step, &mut |violation| general.report(violation, at, number));
         if let Some(check) = &mut self.client_check {
             check.observe(&ClientAct { at, number, client, answered, cause, effects });

@@ -69,6 +69,7 @@ pub(super) fn collect(
     // Complete the measures, and take the records from the observers.
     let observers = sim.finish(&mut outcome);
     let (mut trace, recording, reach) = observers.records.take().unwrap_or_default();
+    let arguments = observers.arguments.take().unwrap_or_default().found;
     outcome.details.requests.routes = sim.routes();
     outcome.details.requests.overloaded = highlights::long_backlog(sim).map(|backlog| backlog.node);
     if has_log {
@@ -78,6 +79,7 @@ pub(super) fn collect(
 
     if let Some(trace) = &mut trace {
         trace.highlights = highlights.unwrap_or_default();
+        trace.details.arguments = arguments;
         add_details(trace, job);
     }
     RunOutput { outcome, trace, recording, random_events }

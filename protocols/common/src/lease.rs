@@ -3,6 +3,7 @@
 use sim_core::context::Kinds;
 use sim_core::{
     Fact, Invariant, Machine, NodeId, Nodes, Process, ReadPath, Span, Step, Time, Violation,
+    because,
 };
 
 /// How long a leader may use its lease, measured by its own clock from the start of the heartbeat round that
@@ -28,6 +29,16 @@ pub trait Lessee {
     fn can_decide(&self) -> bool;
 }
 
+/// Cites the last extension of a lease, and what the node of the violating step `does` before its end.
+#[cold]
+fn cite_lease(holder: NodeId, until: Time, does: String) {
+    because(move |past| {
+        let leases = past.claimed(|fact| matches!(fact, Fact::Leases { .. }));
+        leases.by(holder).last(format!("has a lease until {} on its own clock", until.short()));
+        past.now(does);
+    });
+}
+
 /// Explains that a node supports a new leader in this step, although it has granted a lease that is still valid.
 pub fn let_down<P: Process + Lessee>(
     nodes: &Nodes<P>,
@@ -39,6 +50,7 @@ pub fn let_down<P: Process + Lessee>(
         let until = leader.lease_until().filter(|until| nodes.clock(machine, step.at) < *until)?;
         let name = nodes.identity(machine);
         (name != supported && leader.relies_on(step.node)).then(|| {
+            cite_lease(name, until, format!("supports {supported}, while that lease is valid"));
             format!(
                 "{} supported {supported}, although it had granted {name} a lease until {} on {name}'s clock",
                 step.node,
@@ -110,6 +122,7 @@ impl<P: Process + Lessee> Invariant<P> for LeaseDisjointness {
                 nodes.identity(other),
                 until.short()
             );
+            cite_lease(nodes.identity(other), until, format!("{does}, while that lease is valid"));
             return Err(Violation { property: "lease-disjointness", why });
         }
         Ok(())

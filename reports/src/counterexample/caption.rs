@@ -319,7 +319,7 @@ pub(crate) fn records(all: &[String]) -> String {
 }
 
 /// Joins clauses. A comma precedes the last one, because a clause can have an "and" of its own.
-fn sentence(clauses: &[String]) -> String {
+pub(super) fn sentence(clauses: &[String]) -> String {
     match clauses {
         [] => "acts".to_owned(),
         [only] => only.clone(),

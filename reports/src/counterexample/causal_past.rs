@@ -13,12 +13,13 @@ mod relate;
 mod repeated_writes;
 mod suspects;
 
-pub(crate) use relate::{facts, involved, kept_operations, sends};
+pub(crate) use relate::{facts, involved, is_of, kept_operations, sends};
 pub(crate) use repeated_writes::repeated_write;
 
+use super::chain::{self, Reason};
 use crate::steps::acts::Acts;
 use crate::steps::json_body;
-use relate::{contradict, is_of};
+use relate::contradict;
 use results::sorted::VecMap;
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
@@ -97,6 +98,7 @@ impl Row {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Weight {
     Violation,
+    Reason,
     Loss,
     Subject,
     Chain,
@@ -112,13 +114,21 @@ enum Weight {
 /// Picks the steps that explain a violation.
 pub(crate) fn relevant_steps(trace: &Trace, violation: &SeedViolation) -> RelevantSteps {
     match end_of(trace, violation) {
-        Some(end) => relevant_acts(&Acts::until(trace, end), violation),
+        Some(end) => {
+            let acts = Acts::until(trace, end);
+            relevant_acts(&acts, violation, &chain::reasons(&acts, violation))
+        }
         None => RelevantSteps { rows: Vec::new(), columns: Vec::new() },
     }
 }
 
-/// Returns the steps that explain a violation, from the acts up to it. The choice knows nothing of planted bugs.
-pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> RelevantSteps {
+/// Returns the steps that explain a violation, from the acts up to it: those of the `reasons`, the faults, and the most
+/// important others. The choice knows nothing of planted bugs.
+pub(crate) fn relevant_acts(
+    acts: &Acts<'_>,
+    violation: &SeedViolation,
+    reasons: &[Reason],
+) -> RelevantSteps {
     let Acts { trace, end, .. } = *acts;
     if let Some(until) = trace.details.ordered_until {
         return ordered::steps(trace, until);
@@ -137,7 +147,7 @@ pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> Relev
     // If a restart is the violation, only the steps that it undoes matter, and not what the node has done since.
     if is_own_step && past.weigh_undone(end) {
         past.add_needed_columns();
-        return past.pick(named);
+        return past.pick(named, reasons);
     }
 
     past.weigh_last_promises(named);
@@ -167,7 +177,7 @@ pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> Relev
         past.weigh_changes();
     }
 
-    past.pick(named)
+    past.pick(named, reasons)
 }
 
 /// Whether this step, the last of a counterexample, is the violation. A deadline can pass in the step of any node.

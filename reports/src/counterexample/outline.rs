@@ -3,6 +3,7 @@
 use super::arrows::{self, Arrow};
 use super::caption::Captions;
 use super::causal_past::{RelevantSteps, Row, end_of, facts, is_own_step, relevant_acts};
+use super::chain::{self, Link};
 use crate::steps::acts::Acts;
 use crate::steps::node_states::Incarnations;
 use crate::steps::sentences::Explainer;
@@ -21,6 +22,8 @@ pub(crate) struct Outline<'a> {
     /// Nodes by number, then clients.
     pub columns: Vec<NodeId>,
     pub steps: Vec<Step>,
+    /// The facts from which the violation follows. Each has its step.
+    pub chain: Vec<Link>,
     pub arrows: Vec<Arrow<'a>>,
     /// The index of the step that violates the property. None if a deadline has passed, or a history is wrong.
     pub violation: Option<usize>,
@@ -68,8 +71,10 @@ impl<'a> Outline<'a> {
         // An exact order of events is shown whole.
         let is_ordered = trace.details.ordered_until.is_some();
         let acts = Acts::until(trace, if is_ordered { trace.steps.len() - 1 } else { end });
-        let RelevantSteps { rows, columns } = relevant_acts(&acts, violation);
+        let reasons = chain::reasons(&acts, violation);
+        let RelevantSteps { rows, columns } = relevant_acts(&acts, violation, &reasons);
         let steps = describe(&acts, &rows);
+        let chain = chain::links(&acts, &reasons, &steps);
         let arrows = arrows::between(&acts, &rows, &columns);
 
         // The steps are chosen by now, so the planted bug has no influence on them.
@@ -79,7 +84,7 @@ impl<'a> Outline<'a> {
         let has_violating_step =
             is_own_step(violation, &trace.steps[end]) || is_ordered && violation.step.is_some();
         let marked = steps.iter().position(|step| has_violating_step && step.row.step == end);
-        Some(Outline { acts, columns, steps, arrows, violation: marked, difference })
+        Some(Outline { acts, columns, steps, chain, arrows, violation: marked, difference })
     }
 
     /// The role of a column: the name of its job, or else the highest role that it has in the counterexample. Empty for

@@ -12,7 +12,7 @@ use crate::words::{count, cut, wrap};
 use Weight::{Minor, Named, Usual};
 use results::fault::{FaultKind, FaultPhase};
 use results::logs::{self, has_value};
-use results::sorted::VecMap;
+use results::sorted::{VecMap, VecSet};
 use results::summary::SeedViolation;
 use results::trace::{Highlight, Trace, TraceCause, TraceEffect, TraceStep};
 use results::{CompactSort, Fact, NodeId, Span, Time};
@@ -351,12 +351,13 @@ fn choose_log_lines(
     focus: Time,
 ) -> Vec<Row> {
     let tester = trace.details.tester;
+    let usual = usual_shapes(trace);
 
     // Without a trail, prefer the lines that have a number of the violation, and those near the likely cause.
     let Some(trail) = trail else {
         let values = rare_numbers(violation, &lines);
         let is_named = |(_, _, text): &Line<'_>| values.iter().any(|value| has_value(text, value));
-        return log_lines(&lines, events, tester, &is_named, &|at| distance(focus, at));
+        return log_lines(&lines, events, tester, &usual, &is_named, &|at| distance(focus, at));
     };
 
     // Otherwise, prefer the lines of the trail and their neighbours.
@@ -376,9 +377,9 @@ fn choose_log_lines(
     lines.retain(|line| {
         let (at, _, text) = line;
         let is_covered = trail.is_near(*at) || (first..trail.from).contains(at);
-        is_named(line) || (is_covered && logs::weight(text) == logs::Weight::Error)
+        is_named(line) || (is_covered && weight(text, &usual) == logs::Weight::Error)
     });
-    log_lines(&lines, events, tester, &is_named, &|at| trail.distance_to_ends(at))
+    log_lines(&lines, events, tester, &usual, &is_named, &|at| trail.distance_to_ends(at))
 }
 
 /// The numbers of a violation of the history that are rare enough to find its log lines.
@@ -512,6 +513,7 @@ fn log_lines(
     all: &[Line<'_>],
     events: &[Row],
     tester: Option<NodeId>,
+    usual: &VecSet<String>,
     is_named: &dyn Fn(&Line<'_>) -> bool,
     distance: &dyn Fn(Time) -> u64,
 ) -> Vec<Row> {
@@ -525,7 +527,7 @@ fn log_lines(
             continue;
         }
         let gap = events.partition_point(|event| event.at < *at);
-        let weight = logs::weight(text);
+        let weight = weight(text, usual);
         let is_unnamed = !is_named(line);
 
         // Skip expected lines, those that an event quotes, and the plain ones about the start before the first event.
@@ -564,6 +566,30 @@ fn log_lines(
         chosen.insert(index, Row::new(*at, text, Usual));
     }
     chosen.into_values().collect()
+}
+
+/// The shapes of the errors that the servers have logged before the first fault. The run without faults has them too.
+pub(super) fn usual_shapes(trace: &Trace) -> VecSet<String> {
+    let is_fault = |step: &TraceStep| matches!(step.cause, TraceCause::Fault { .. });
+    let first_fault = trace.steps.iter().position(is_fault).unwrap_or_default();
+    let first_short_read =
+        trace.details.programs.short_reads.first().map_or(Time::NEVER, |read| read.0);
+
+    let mut shapes = VecSet::new();
+    for (at, _, text) in lines_of_servers(trace, first_fault) {
+        if at < first_short_read && logs::weight(&text) == logs::Weight::Error {
+            shapes.insert(shape(&text));
+        }
+    }
+    shapes
+}
+
+/// How much a line says. An error that is `usual` without any fault does not explain a failure.
+pub(super) fn weight(text: &str, usual: &VecSet<String>) -> logs::Weight {
+    match logs::weight(text) {
+        logs::Weight::Error if usual.contains(&shape(text)) => logs::Weight::Plain,
+        weight => weight,
+    }
 }
 
 /// Whether one of the events already quotes this log line.

@@ -82,7 +82,8 @@ impl Counterexample {
 
         let room =
             SCREEN.saturating_sub(events.len() + routines.len() + nodes.len()).max(MIN_LINES);
-        let focus = choice::Focus { subject, anchors, turns, is_stall };
+        let usual = server_timeline::usual_shapes(trace);
+        let focus = choice::Focus { subject, anchors, turns, is_stall, usual };
         let items = choice::choose(items, &focus, room);
         events.extend(short_reads(trace, &items));
         let title = cut(&subject.title, MAX_TITLE);

@@ -4,6 +4,7 @@ use super::Context;
 use super::columns::{Lanes, rounded};
 use super::logs::Logs;
 use crate::counterexample::arrows::{self, Fate};
+use crate::counterexample::chain::Link;
 use crate::counterexample::nodes::{State, States};
 use crate::counterexample::outline::{self, Difference, Outline, Sign};
 use crate::counterexample::space_time_diagram::{BALLOTS, Words};
@@ -29,6 +30,7 @@ pub(super) struct Failure<'a> {
     bugs: Vec<Bug<'a>>,
     lanes: Vec<usize>,
     roles: Vec<String>,
+    chain: Vec<Link>,
     steps: Vec<Step>,
     arrows: Vec<Arrow>,
     violation: Option<usize>,
@@ -158,6 +160,7 @@ impl<'a> Failure<'a> {
             arrows: outline.arrows.iter().map(|arrow| Arrow::of(arrow, trace, lanes)).collect(),
             steps: outline.steps.iter().map(|step| Step::of(step, &outline, lanes)).collect(),
             violation: outline.violation,
+            chain: outline.chain,
             difference: outline.difference,
             operations,
             states: StateTable { title, rows: rows.collect() },

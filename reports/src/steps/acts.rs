@@ -80,6 +80,12 @@ impl<'a> Acts<'a> {
         if self.senders.origins(index).is_empty() { index } else { self.senders.origin(index) }
     }
 
+    /// The act that has requested the effect at this position of a step, or else the step's main act.
+    pub(crate) fn of_effect(&self, index: usize, position: Option<usize>) -> usize {
+        let origin = position.and_then(|position| self.senders.origins(index).get(position));
+        origin.copied().unwrap_or_else(|| self.of_step(index))
+    }
+
     /// The indices of the steps in which the effects of an act happen.
     pub(crate) fn indices(&self, act: usize) -> Vec<usize> {
         let mut indices = vec![act];

@@ -1,14 +1,15 @@
 //! How a step changes the state of its node: the variables that its protocol names, or else the parts of its summary.
 
+use crate::counterexample::causal_past::facts;
 use crate::steps::acts::Acts;
 use crate::steps::phrases::is_narrated;
 use crate::steps::state_fields::{self, Field};
 use crate::words::width;
 use results::trace::{TraceCause, Variable};
-use results::{CompactSort, NodeId};
+use results::{CompactSort, Fact, NodeId};
 
 /// The value of a variable that a state does not have.
-const NONE: &str = "nothing";
+pub(crate) const NONE: &str = "nothing";
 /// Longer changes of a summary come last, because they are lists that few readers compare.
 const LONG: usize = 60;
 
@@ -123,6 +124,21 @@ pub(crate) fn compare(acts: &Acts<'_>, node: NodeId, from: usize, to: Option<usi
                 after: value.clone(),
             }),
         }
+    }
+
+    // The label of a node is its whole state in a protocol without variables, such as a ring election.
+    let labels = acts.trace.details.labels.get(node.index()).filter(|_| fields.is_empty());
+    if let Some(labels) = labels {
+        let before = |index: usize| {
+            let last = labels.iter().rfind(|(step, _)| *step < index);
+            let Some((step, label)) = last else { return String::new() };
+            let leads =
+                facts(&acts.trace.steps[*step]).any(|fact| matches!(fact, Fact::Leads { .. }));
+            let is_role = leads && label.words.is_empty();
+            if is_role { acts.trace.details.wording.leader } else { &label.words }.to_owned()
+        };
+        let after = to.map(before).unwrap_or_default();
+        fields.push(Field { name: "state".to_owned(), before: before(from), after });
     }
     fields
 }

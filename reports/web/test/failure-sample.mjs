@@ -25,6 +25,7 @@ export function failed({ steps = 5, lanes = 3, ...changes } = {}) {
     bugs: [{ id: "lease-without-drift", about: "a voter does not compare the candidate's log with its own" }],
     lanes: columns,
     roles: columns.map((lane) => (lane === 1 ? "leader" : "follower")),
+    chain: [],
     steps: story,
     arrows,
     violation: steps - 1,

@@ -38,6 +38,26 @@ test("the violation and its story come first, and the rest is folded", () =>
     for (const part of ["#small", "#diagram", "#charts", "#story", "#moments"]) assert.ok(await page.isHidden(part), part);
   }));
 
+const CHAIN = [
+  { rows: [0], text: "n3 crashes", breaks: null },
+  { rows: [1, 2], text: "n2 votes for <b>n2</b> in term 6, and so does n3", breaks: "one-vote" },
+  { rows: [4], text: "n2 becomes the leader of term 6 without that entry", breaks: null },
+];
+
+for (const [colorScheme, width] of [["light", 1366], ["dark", 390]]) {
+  test(`on ${width} pixels, the chain of reasons comes before the story, and selects its steps`, () =>
+    look(failed({ chain: CHAIN }), async (page) => {
+      await assertTopDown(page, "h1", "#why", "#failure");
+      assert.match(await page.textContent("#why li:nth-child(2)"), /<b>n2<\/b> in term 6.*first rule that fails: one-vote.*steps 2, 3/);
+      assert.deepEqual([await pageWidth(page), await complaints(page)], [width, []]);
+
+      await page.click("#why li:nth-child(2) button");
+      assert.equal(await selected(page), 3);
+      await page.click(row(1));
+      assert.deepEqual(await texts(page, "#why [aria-pressed=true] bdi"), ["n3 crashes"]);
+    }, { colorScheme, width }));
+}
+
 test("the first finding leads, also if another one failed earlier", () => {
   const data = failed();
   Object.assign(data.findings[1], { verdict: "broken", why: "n1 and n2 lead", at: 1, step: 1 });

@@ -4,6 +4,7 @@ use super::Wording;
 use super::causes::{Causes, Sequence};
 use super::label::Label;
 use super::narration::Narration;
+use super::premises::Argument;
 use super::programs::Programs;
 use super::stores::{DiskState, LogEntry};
 use crate::fault::Trouble;
@@ -93,6 +94,10 @@ pub struct Details {
     pub lead: Option<String>,
     /// If a well-known property leads in the place of an invariant: the number of the step that violated the invariant.
     pub first_violation: Option<u64>,
+    /// The first violation of each invariant, with the facts that its check has named.
+    pub arguments: Vec<Argument>,
+    /// The operations that are no reads.
+    pub writes: BTreeSet<RequestId>,
     /// The id and the description of each planted bug.
     pub bugs: Vec<(String, String)>,
     /// The index of the first step that the run without these bugs does not have.

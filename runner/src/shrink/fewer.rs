@@ -85,10 +85,20 @@ impl Shrinker<'_> {
             return;
         }
 
-        for index in few(all.len()).rev() {
-            let operations = Some(vec![all[index].clone()]);
-            if self.keep_on_some_seed(Scenario { operations, ..self.best.clone() }, SEEDS) {
-                return;
+        // A fault that waits for the sixth event may have counted those of the other transactions, so lower counts are
+        // tried too.
+        let waits = self.best.faults.iter().filter_map(|line| line.on.as_ref());
+        let highest = waits.map(|wait| wait.nth).max().unwrap_or(1);
+        for count in std::iter::once(highest).chain((1..highest).take(FEW)) {
+            for index in few(all.len()).rev() {
+                let operations = Some(vec![all[index].clone()]);
+                let mut alone = Scenario { operations, ..self.best.clone() };
+                for wait in alone.faults.iter_mut().filter_map(|line| line.on.as_mut()) {
+                    wait.nth = wait.nth.min(count);
+                }
+                if self.keep_on_some_seed(alone, SEEDS) {
+                    return;
+                }
             }
         }
     }

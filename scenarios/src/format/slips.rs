@@ -56,6 +56,9 @@ fn duplicate(text: &str, span: Range<usize>) -> Draft {
     let line = text[line_at(text, span.start)].trim();
     let wrong = Draft::at(span, format!("`{name}` appears twice"));
     match name.as_str() {
+        "faults" | "messages" | "operations" if line.starts_with("[[") => wrong.help(format!(
+            "move this entry into the list `{name} = […]` above, as `{{ key = value, … }}`"
+        )),
         "faults" | "messages" | "operations" if line.starts_with('[') => {
             wrong.help(format!("write [[{name}]], with two brackets, above each of them"))
         }

@@ -291,6 +291,8 @@ impl Around<'_> {
         let examples: Vec<String> = protocol.format().example_ops(load);
         if examples.is_empty() {
             wrong.help(format!("{name} serves no clients"))
+        } else if let Some(fixed) = with_number(protocol, written.get_ref()) {
+            wrong.help(format!("a value is a whole number, as in `{}`", clip(&fixed, 60)))
         } else {
             wrong.help(format!("write a request such as {}", examples.join("; ")))
         }
@@ -419,4 +421,12 @@ fn state(draws: &Spanned<String>, found: &mut Diagnostics) -> Option<u64> {
         found.say(wrong.help("remove `draws`; only `splitbrain shrink` needs it"));
     }
     state
+}
+
+/// A request with a number in place of its last word, if the protocol knows that one.
+fn with_number(protocol: &dyn DynProtocol, text: &str) -> Option<String> {
+    let (request, _) = ScriptedOperation::split(text);
+    let (start, last) = request.trim_end().rsplit_once(' ')?;
+    let fixed = format!("{start} 1");
+    (last.parse::<u64>().is_err() && protocol.format().read_op(&fixed).is_some()).then_some(fixed)
 }

@@ -5,7 +5,7 @@
 use super::Elects;
 use sim_core::fault::{Disturbs, FaultId, FaultKind};
 use sim_core::observe::FaultPhase;
-use sim_core::{Cause, Evidence, FaultStep, NodeId, Nodes, Span, Step, Time};
+use sim_core::{Cause, Evidence, FaultStep, NodeId, Nodes, Span, Step, Time, VecMap, because};
 
 /// Each live node, with the node that it takes for the leader.
 pub(super) type Beliefs = [(NodeId, Option<NodeId>)];
@@ -16,6 +16,8 @@ const DOUBTFUL: u64 = 2;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Stopwatch {
     pub beliefs: Vec<(NodeId, Option<NodeId>)>,
+    /// The number of the step since which each node has had its belief.
+    since: VecMap<NodeId, u64>,
     /// Whether no fault has occurred since they were read.
     is_current: bool,
     bad_since: Option<Time>,
@@ -94,6 +96,9 @@ impl Stopwatch {
         let booted = matches!(step.cause, Cause::Boot).then_some(step.node);
         let is_known = self.beliefs.binary_search(&(step.node, process.leader())).is_ok();
         if !self.is_current || !is_known || booted.is_some() {
+            if !is_known || booted.is_some() {
+                self.since.insert(step.node, step.number);
+            }
             self.beliefs.clear();
             for (machine, process) in nodes.live() {
                 self.beliefs.push((nodes.identity(machine), process.leader()));
@@ -117,6 +122,20 @@ impl Stopwatch {
 
         self.steps += u64::from(is_due);
         is_due && self.bad_since.is_some()
+    }
+
+    /// Cites the steps in which these nodes have come to their beliefs.
+    #[cold]
+    pub(crate) fn cite(&self, nodes: &[NodeId]) {
+        let mut all = Vec::new();
+        for &(node, leader) in self.beliefs.iter().filter(|(node, _)| nodes.contains(node)) {
+            all.extend(self.since.get(&node).map(|step| (*step, super::belief(node, leader))));
+        }
+        because(move |past| {
+            for (step, belief) in all {
+                past.step(step, format!("{belief} from here on"));
+            }
+        });
     }
 
     /// Updates the stopwatches after the beliefs were read again. `booted` is the node that has just started.

@@ -19,6 +19,7 @@ pub(crate) mod duel;
 pub mod learner;
 pub(crate) mod node;
 pub(crate) mod pace;
+mod premises;
 pub mod promises;
 pub mod rules;
 pub(crate) mod synod;

@@ -4,6 +4,7 @@
 //! ballot, the value counts as chosen from then on, even if no node is left to count the votes, or the acceptors
 //! forget them.
 
+use super::premises::{Citations, Find, find};
 use super::{Key, Value, Vote};
 use crate::single_decree::promises::{
     AGREEMENT, BALLOT_UNIQUENESS, INTEGRITY, LEARNER_CONSISTENCY, PROMISE_INTEGRITY, PROPOSAL_RULE,
@@ -103,11 +104,23 @@ pub struct Rules<R> {
     incarnations: Vec<u32>,
     commit_quorum: Option<usize>,
     /// A second chosen value that is not reported yet. A step reports one violation, so it can wait for the next.
-    conflict: Option<String>,
+    conflict: Option<Conflict<R>>,
+    find: Find<R>,
+}
+
+/// Two chosen values. The vote of the node has chosen the second.
+#[derive(Clone, Copy, Debug)]
+struct Conflict<R> {
+    first: Vote<R>,
+    second: Vote<R>,
+    node: NodeId,
+    cite: Citations<R>,
 }
 
 /// Maximum number of decisions that are remembered: those with the highest keys.
 const DECISIONS: usize = 1 << 14;
+/// A counterexample shows the votes of at most this many ballots for a value that none has chosen.
+const CITED_BALLOTS: usize = 3;
 
 impl<R> Default for Rules<R> {
     fn default() -> Self {
@@ -117,6 +130,7 @@ impl<R> Default for Rules<R> {
             incarnations: Vec::new(),
             commit_quorum: None,
             conflict: None,
+            find: |past, _| past.sent(|(): &()| false),
         }
     }
 }
@@ -132,7 +146,8 @@ struct Place<R> {
     chosen: SmallVec<[Choice<R>; 1]>,
     /// The time of the last message.
     now: Time,
-    conflict: Option<String>,
+    conflict: Option<Conflict<R>>,
+    cite: Citations<R>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -185,7 +200,7 @@ pub(crate) type Given<R> = Vec<(R, Option<Vote<R>>)>;
 type RuleResult = Result<(), Violation>;
 
 impl<R: Number> Place<R> {
-    fn new(nodes: usize) -> Place<R> {
+    fn new(nodes: usize, cite: Citations<R>) -> Place<R> {
         let sent = Sent::default();
         let asked = SmallVec::new();
         let ballots = VecMap::new();
@@ -196,6 +211,7 @@ impl<R: Number> Place<R> {
             ballots,
             chosen: SmallVec::new(),
             now: Time::ZERO,
+            cite,
             conflict: None,
         }
     }
@@ -205,7 +221,10 @@ impl<R: Number> Place<R> {
         match saying {
             Saying::Begins(ballot) => {
                 let begins = self.sent[node.index()].begun.begins(node, ballot, incarnation);
-                begins.map_err(|why| BALLOT_UNIQUENESS.violation(why))
+                begins.map_err(|why| {
+                    self.cite.reuse(ballot);
+                    BALLOT_UNIQUENESS.violation(why)
+                })
             }
             Saying::Promises { ballot, vote } => self.on_promise(node, ballot, vote),
             Saying::Proposes { ballot, value } => self.on_proposal(node, ballot, value),
@@ -222,6 +241,7 @@ impl<R: Number> Place<R> {
     fn bind(&mut self, node: NodeId, ballot: R, action: &str) -> RuleResult {
         let sent = &mut self.sent[node.index()];
         if ballot < sent.promised {
+            self.cite.broken_promise(sent.promised, ballot);
             let has_voted = sent.vote.is_some_and(|vote| vote.ballot == sent.promised);
             let bound = if has_voted { "voted in the higher ballot" } else { "promised" };
             let why = format!(
@@ -238,12 +258,17 @@ impl<R: Number> Place<R> {
     fn on_promise(&mut self, node: NodeId, ballot: R, vote: Option<Vote<R>>) -> RuleResult {
         self.bind(node, ballot, "promised")?;
         let last = self.sent[node.index()].vote;
-        if vote.map(|vote| vote.ballot) < last.map(|vote| vote.ballot) {
-            let show = |vote: Option<Vote<R>>| vote.map_or("none".into(), |v| v.ballot.to_string());
+        if let Some(last) = last
+            && vote.is_none_or(|vote| vote.ballot < last.ballot)
+        {
+            self.cite.against_vote(
+                last,
+                format!("promises ballot {ballot}, and does not report that vote"),
+            );
+            let reported = vote.map_or("none".into(), |vote| vote.ballot.to_string());
             let why = format!(
-                "{node} promised {ballot} and reported {} as its last vote, but had voted in {}",
-                show(vote),
-                show(last)
+                "{node} promised {ballot} and reported {reported} as its last vote, but had voted in {}",
+                last.ballot
             );
             return Err(PROMISE_INTEGRITY.violation(why));
         }
@@ -269,6 +294,7 @@ impl<R: Number> Place<R> {
             Some(known) if known == value => return Ok(()),
             Some(_) if ballot.is_free() => return Ok(()),
             Some(_) => {
+                self.cite.second_value(ballot);
                 let why = format!("{node} proposed a second value in ballot {ballot}");
                 return Err(BALLOT_UNIQUENESS.violation(why));
             }
@@ -285,6 +311,7 @@ impl<R: Number> Place<R> {
                 (ballot, value, *other, other_value)
             };
             if let Some(rival) = self.may_choose_another(low, low_value, high_value) {
+                self.cite.rival(low, high);
                 let proposal = high_value.map_or("any value".into(), |value| value.to_string());
                 let why = format!(
                     "{proposal} was proposed in ballot {high}, but {rival} can still be chosen in ballot {low}: \
@@ -359,6 +386,7 @@ impl<R: Number> Place<R> {
             && last.ballot == ballot
             && last.value != value
         {
+            self.cite.against_vote(last, format!("votes for {value} in the same ballot"));
             let why =
                 format!("{node} voted for both {value} and {} in ballot {ballot}", last.value);
             return Err(BALLOT_UNIQUENESS.violation(why));
@@ -390,12 +418,9 @@ impl<R: Number> Place<R> {
         if self.chosen.iter().all(|known| known.vote.value != value) {
             self.chosen.push(Choice { at: self.now, vote, voters: *voters });
         }
-        let Vote { ballot: first, value: first_value } = self.chosen[0].vote;
-        if first_value != value {
-            self.conflict = Some(format!(
-                "{value} was chosen in ballot {ballot} by the vote of {node}, but {first_value} had been \
-                 chosen in ballot {first}"
-            ));
+        let first = self.chosen[0].vote;
+        if first.value != value {
+            self.conflict = Some(Conflict { first, second: vote, node, cite: self.cite });
         }
     }
 
@@ -404,6 +429,7 @@ impl<R: Number> Place<R> {
         let sent = &mut self.sent[node.index()];
         match sent.decided {
             Some(earlier) if earlier != value => {
+                self.cite.second_decision(earlier, value);
                 let why = format!("{node} decided {value}, but had already decided {earlier}");
                 return Err(INTEGRITY.violation(why));
             }
@@ -412,12 +438,16 @@ impl<R: Number> Place<R> {
 
         match self.chosen.first().map(|choice| choice.vote) {
             Some(Vote { value: chosen, .. }) if chosen == value => Ok(()),
-            Some(Vote { ballot, value: chosen }) => {
+            Some(vote @ Vote { ballot, value: chosen }) => {
+                self.cite.unchosen(value, vec![vote]);
                 let why =
                     format!("{node} decided {value}, but {chosen} was chosen in ballot {ballot}");
                 Err(LEARNER_CONSISTENCY.violation(why))
             }
             None => {
+                let ballots = self.ballots.iter().filter(|(_, poll)| poll.votes_for(value) > 0);
+                let votes = ballots.map(|(ballot, _)| Vote { ballot: *ballot, value });
+                self.cite.unchosen(value, votes.rev().take(CITED_BALLOTS).collect());
                 let why = format!("{node} decided {value}, but no value was chosen");
                 Err(LEARNER_CONSISTENCY.violation(why))
             }
@@ -455,8 +485,8 @@ impl<R: Number> Rules<R> {
                 let found = place.hear(step.node, incarnation, saying);
 
                 // A vote may also have chosen a second value. `agreement` reports that separately.
-                if let Some(why) = place.conflict.take() {
-                    self.conflict = Some(why);
+                if let Some(conflict) = place.conflict.take() {
+                    self.conflict = Some(conflict);
                 }
                 found
             }
@@ -471,7 +501,14 @@ impl<R: Number> Rules<R> {
 
     /// Reports a second chosen value, once.
     fn agreement(&mut self) -> RuleResult {
-        self.conflict.take().map_or(Ok(()), |why| Err(AGREEMENT.violation(why)))
+        let Some(Conflict { first, second, node, cite }) = self.conflict.take() else {
+            return Ok(());
+        };
+        cite.two_choices(first, second, node);
+        Err(AGREEMENT.violation(format!(
+            "{} was chosen in ballot {} by the vote of {node}, but {} had been chosen in ballot {}",
+            second.value, second.ballot, first.value, first.ballot
+        )))
     }
 
     /// What is known of a decision; none if it is forgotten.
@@ -483,7 +520,8 @@ impl<R: Number> Rules<R> {
             let lowest = self.places.pop_first();
             self.forgotten = lowest.map_or(self.forgotten, |(key, _)| key);
         }
-        let new = || Place { commit_quorum: self.commit_quorum, ..Place::new(nodes) };
+        let cite = Citations { key, find: self.find };
+        let new = || Place { commit_quorum: self.commit_quorum, ..Place::new(nodes, cite) };
         (key > self.forgotten).then(|| self.places.entry(key).or_insert_with(new))
     }
 }
@@ -507,6 +545,7 @@ impl<P: Decides> Invariant<P> for Rules<P::Number> {
         // An exercise may start with promises and votes that are already given.
         if self.incarnations.is_empty() {
             self.incarnations.resize(count, 0);
+            self.find = find::<P>;
             self.commit_quorum = P::commit_quorum(nodes.config(), count);
             if let Some((key, given)) = P::given(nodes.config()) {
                 self.start_from(key, &given)?;

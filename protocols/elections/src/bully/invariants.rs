@@ -7,7 +7,11 @@ use crate::bully::protocol::{
 };
 use checkers::safety::{Elects, HighestLeads, LeadersAgree, NoLowerLeader, TruthfulAnswers};
 use sim_core::context::{Kinds, Target};
-use sim_core::{Cause, Effect, Invariant, Machine, NodeId, Nodes, Span, Step, VecSet, Violation};
+use sim_core::{
+    Cause, Effect, Invariant, Machine, NodeId, Nodes, Span, Step, VecMap, VecSet, Violation,
+    because,
+};
+use std::fmt::Display;
 
 /// All checks of Bully.
 pub(crate) type Invariants = (
@@ -54,6 +58,15 @@ impl Invariant<Bully> for Bullies {
         match step.effects.iter().any(answers) {
             true => Ok(()),
             false => {
+                because(move |past| {
+                    let elections =
+                        past.sent(|message: &Message| matches!(message, Message::Election));
+                    elections
+                        .by(from)
+                        .with(past.node())
+                        .last(format!("sends ELECTION to {}", past.node()));
+                    past.now("gets it, and sends no OK");
+                });
                 let why = format!(
                     "{} did not answer the election message of the lower node {from}",
                     step.node
@@ -92,6 +105,14 @@ impl Invariant<Bully> for OneElectionAtATime {
         let is_election =
             |effect: &_| matches!(effect, &Effect::Send { message: Message::Election, .. });
         if ran_election && step.kinds.any_of(Kinds::SENDS) && step.effects.iter().any(is_election) {
+            let from = *from;
+            because(move |past| {
+                let elections = past.sent(|message: &Message| matches!(message, Message::Election));
+                elections.by(past.node()).earlier().last("starts an election");
+                past.now(format!(
+                    "starts another one at a message of {from}, before the first has ended"
+                ));
+            });
             let why = format!(
                 "{} started an election because of a message from {from}, but already had one \
                  running",
@@ -128,6 +149,14 @@ impl Invariant<Bully> for BoundedWait {
         if !asked || self.asking.contains(&step.machine) || step.effects.iter().any(limits) {
             return Ok(());
         }
+        because(move |past| {
+            let answers = past.sent(|message: &Message| matches!(message, Message::Ok));
+            answers
+                .by(from)
+                .with(past.node())
+                .last(format!("answers the election of {}", past.node()));
+            past.now("waits for the new leader, and sets no timer");
+        });
         let why = format!(
             "{} got an answer from {from}, and now waits for a new leader without a time limit",
             step.node
@@ -153,9 +182,40 @@ fn differ<T: PartialEq + Copy>(
     Some(((step.node, mine), other))
 }
 
+/// The value of each node, and the number of the step since which it has had it.
+#[derive(Clone, Debug)]
+struct Since<T>(VecMap<NodeId, (Option<T>, u64)>);
+
+impl<T> Default for Since<T> {
+    fn default() -> Self {
+        Since(VecMap::new())
+    }
+}
+
+impl<T: PartialEq + Copy + Display + 'static> Since<T> {
+    fn observe(&mut self, step: &Step<'_, Bully>, value: Option<T>) {
+        let known = self.0.entry(step.node).or_insert((value, step.number));
+        if known.0 != value {
+            *known = (value, step.number);
+        }
+    }
+
+    #[cold]
+    fn cite(&self, nodes: [NodeId; 2], what: &'static str) {
+        let both = nodes.map(|node| self.0.get(&node).copied());
+        because(move |past| {
+            for (value, step) in both.into_iter().flatten() {
+                if let Some(value) = value {
+                    past.step(step, format!("takes {what} {value}"));
+                }
+            }
+        });
+    }
+}
+
 /// Assertion 1: all nodes whose status is Reorganisation or Normal agree on the coordinator, at every step.
 #[derive(Clone, Debug, Default)]
-pub struct SameCoordinator;
+pub struct SameCoordinator(Since<NodeId>);
 
 impl Invariant<Bully> for SameCoordinator {
     const PROPERTIES: &'static [&'static str] = &[SAME_COORDINATOR.name];
@@ -165,9 +225,11 @@ impl Invariant<Bully> for SameCoordinator {
             let state = node.reorganisation();
             state.coordinator.filter(|_| state.status != Status::Election)
         };
+        self.0.observe(step, nodes.process(step.machine).and_then(coordinator));
         let Some(((node, own), (other, different))) = differ(nodes, step, coordinator) else {
             return Ok(());
         };
+        self.0.cite([node, other], "the coordinator");
         let why = format!(
             "{node} has the coordinator {own}, but {other} has {different} at the same time"
         );
@@ -177,7 +239,7 @@ impl Invariant<Bully> for SameCoordinator {
 
 /// Assertion 2: nodes in the status Normal that follow one coordinator also agree on the task.
 #[derive(Clone, Debug, Default)]
-pub struct SameTask;
+pub struct SameTask(Since<u64>);
 
 impl Invariant<Bully> for SameTask {
     const PROPERTIES: &'static [&'static str] = &[SAME_TASK.name];
@@ -190,9 +252,11 @@ impl Invariant<Bully> for SameTask {
             let is_normal = state.status == Status::Normal && state.coordinator == coordinator;
             state.task.filter(|_| is_normal)
         };
+        self.0.observe(step, task(mine));
         let Some(((node, own), (other, different))) = differ(nodes, step, task) else {
             return Ok(());
         };
+        self.0.cite([node, other], "task");
         let why =
             format!("{node} has task {own}, but {other} has task {different} at the same time");
         Err(SAME_TASK.violation(why))

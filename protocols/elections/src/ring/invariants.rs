@@ -6,8 +6,10 @@ use crate::ring::protocol::{
 };
 use checkers::safety::{Elects, HighestLeads, LeadersAgree, NoLowerLeader};
 use sim_core::context::Kinds;
+use sim_core::premises::Steps;
 use sim_core::{
-    Cause, Effect, Fact, Invariant, Machine, NodeId, Nodes, Span, Step, VecMap, VecSet, Violation,
+    Cause, Effect, Fact, Invariant, Machine, NodeId, Nodes, Past, Span, Step, VecMap, VecSet,
+    Violation, because,
 };
 
 /// All checks of ring elections.
@@ -46,6 +48,29 @@ fn passed<'a>(step: &'a Step<'_, Ring>) -> impl Iterator<Item = &'a Token> {
     })
 }
 
+/// The earlier steps in which nodes have sent such a ring message.
+fn passes<'a>(past: &'a Past, is: &dyn Fn(&Token) -> bool) -> Steps<'a> {
+    past.sent(|message: &Message| matches!(message, Message::Pass { token, .. } if is(token)))
+        .earlier()
+}
+
+/// Cites where the ring message has come from that the node of the violating step passes on. `how` says what is wrong.
+#[cold]
+fn cite_token(token: &Token, how: &'static str) {
+    let Token { epoch, hops, .. } = *token;
+    let (says, words) = (token.says.clone(), super::words::passed(&token.says));
+    because(move |past| {
+        if let Says::Up(list) | Says::Leads { list, .. } = &says {
+            let is_start = |other: &Token| matches!(&other.says, Says::Up(start) if start[..] == list[..list.len().min(1)]);
+            passes(past, &is_start).last("starts a list");
+        } else {
+            let is_same = |other: &Token| other.epoch == epoch && other.says == says;
+            passes(past, &is_same).first(format!("sends {words} around the ring"));
+        }
+        past.now(format!("passes on {words} as hop {hops}, {how}"));
+    });
+}
+
 /// No message goes around the ring more than twice.
 #[derive(Clone, Debug, Default)]
 pub struct BoundedHops;
@@ -58,6 +83,7 @@ impl Invariant<Ring> for BoundedHops {
         let bound = 2 * nodes.len() as u32;
         match passed(step).find(|token| token.hops > bound) {
             Some(token) => {
+                cite_token(token, "after two rounds");
                 let why = format!(
                     "{} forwarded {} after {bound} hops",
                     step.node,
@@ -91,6 +117,7 @@ impl Invariant<Ring> for ListOnce {
             let in_order = indices.windows(2).all(|pair| pair[0] < pair[1]);
 
             if !in_order || list[1..].contains(first) {
+                cite_token(token, "out of ring order");
                 let why = format!(
                     "{} forwarded the list {list:?}, which repeats a node or is not in ring order",
                     step.node
@@ -114,6 +141,7 @@ impl Invariant<Ring> for SmallerSwallowed {
         let is_lower = |token: &&Token| matches!(token.says, Says::Name(name) if name < step.node);
         match passed(step).find(is_lower) {
             Some(token) => {
+                cite_token(token, "although it is higher");
                 let why = format!(
                     "{} forwarded {}, which is lower than itself",
                     step.node,
@@ -154,6 +182,13 @@ impl Invariant<Ring> for OwnNameOnce {
         // Only a timeout may make such a node send its name again.
         let is_own = |token: &Token| token.says == Says::Name(step.node);
         if took_part && matches!(step.cause, Cause::Message { .. }) && passed(step).any(is_own) {
+            because(|past| {
+                let me = past.node();
+                passes(past, &|token| token.says == Says::Name(me))
+                    .by(me)
+                    .last("sends its own name");
+                past.now("sends its name again, while it still takes part");
+            });
             let why = format!("{} sent its own name a second time in the same election", step.node);
             return Err(OWN_NAME_ONCE.violation(why));
         }
@@ -180,6 +215,14 @@ impl Invariant<Ring> for LaterElectionStands {
             let (Fact::Leads { epoch } | Fact::Follows { epoch }) = *fact else { continue };
             let newest = self.newest.entry(step.machine).or_default();
             if epoch < *newest {
+                let newest = *newest;
+                because(move |past| {
+                    let is_newest = |fact: &Fact| matches!(*fact, Fact::Leads { epoch } | Fact::Follows { epoch } if epoch == newest);
+                    past.claimed(is_newest)
+                        .by(past.node())
+                        .first(format!("takes the leader of election {newest}"));
+                    past.now(format!("takes the leader of the earlier election {epoch}"));
+                });
                 let why = format!(
                     "{} went back from the leader of election {newest} to the leader of election \
                      {epoch}",

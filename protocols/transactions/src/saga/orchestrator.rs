@@ -321,7 +321,7 @@ impl<S: Sagas> Saga<S> {
             }
             Stage::Doing(first) => {
                 for step in progress.awaited(first) {
-                    narrate!(ctx, Routine, "requests {}", words::step(saga, step));
+                    narrate!(ctx, Routine, "requests {}", words::with_key(saga, step, key));
                     ctx.send(self.layout.owner(&steps, step), Message::Command(order(step)));
                 }
             }
@@ -332,7 +332,12 @@ impl<S: Sagas> Saga<S> {
                 self.log(saga, Entry::Ended { outcome: SagaEnding::Rejected(cause) }, ctx);
             }
             Stage::Undoing(step) => {
-                narrate!(ctx, Routine, "requests the compensation of {}", words::step(saga, step));
+                narrate!(
+                    ctx,
+                    Routine,
+                    "requests the compensation of {}",
+                    words::with_key(saga, step, key)
+                );
                 ctx.send(self.layout.owner(&steps, step), Message::Compensate(order(step)));
             }
 

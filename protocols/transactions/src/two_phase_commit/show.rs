@@ -100,10 +100,7 @@ impl fmt::Debug for Record {
 pub(super) fn label(node: &TwoPhaseCommit) -> Label {
     match node {
         TwoPhaseCommit::Coordinator(coordinator) => coordinator_label(coordinator),
-        TwoPhaseCommit::Participant(participant) => {
-            let (tone, words) = participant_label(participant);
-            Label::new(tone, format_args!("{words}"))
-        }
+        TwoPhaseCommit::Participant(participant) => participant_label(participant),
     }
 }
 
@@ -124,17 +121,21 @@ fn phase_label(phase: Phase) -> (Tone, &'static str) {
     }
 }
 
-fn participant_label(participant: &Participant) -> (Tone, &'static str) {
+/// It names the last transaction, because a violation may be about an earlier one.
+fn participant_label(participant: &Participant) -> Label {
     if let Some(branch) = participant.branches.values().next() {
-        return stage_label(&branch.stage);
+        let (tone, words) = stage_label(&branch.stage);
+        return Label::new(tone, format_args!("{words}"));
     }
 
     match participant.over.last_key_value() {
-        Some((_, Over::Concluded { commits: true })) => (Tone::Plain, "idle, has committed"),
-        Some((_, Over::Concluded { commits: false } | Over::Refused)) => {
-            (Tone::Refused, "idle, has aborted")
+        Some((tx, Over::Concluded { commits: true })) => {
+            Label::new(Tone::Plain, format_args!("idle, has committed {tx:?}"))
         }
-        Some((_, Over::ReadOnly)) | None => (Tone::Plain, "idle"),
+        Some((tx, Over::Concluded { commits: false } | Over::Refused)) => {
+            Label::new(Tone::Refused, format_args!("idle, has aborted {tx:?}"))
+        }
+        Some((_, Over::ReadOnly)) | None => Label::new(Tone::Plain, format_args!("idle")),
     }
 }
 

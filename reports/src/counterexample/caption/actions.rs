@@ -24,7 +24,9 @@ impl Captions<'_> {
             while let Some(action) = actions.next_if(|action| action.facts_before <= number) {
                 clauses.push(action.words.clone());
             }
-            if !is_routine(row, fact, &all_facts[number + 1..], has_actions) {
+            if !is_routine(row, fact, &all_facts[number + 1..], has_actions)
+                && !self.was_done(row, fact)
+            {
                 clauses.extend(self.explainer.claim(row, fact, Length::Short));
             }
         }
@@ -43,6 +45,17 @@ impl Captions<'_> {
             clauses.splice(middle.clone(), [format!("does {} further things", middle.len())]);
         }
         clauses
+    }
+
+    /// Whether a node declines a step of a saga that it has done. It then declines only another request for that step.
+    fn was_done(&self, row: &Row, fact: &Fact) -> bool {
+        let (&Fact::Declines { transaction, step, .. }, Some(node)) = (fact, row.whole.node) else {
+            return false;
+        };
+        let earlier = self.acts.senders.before(node, row.origin);
+        earlier.flat_map(|index| facts(&self.acts.trace.steps[index])).any(|fact| {
+            matches!(*fact, Fact::Does { transaction: saga, step: done, .. } if (saga, done) == (transaction, step))
+        })
     }
 }
 

@@ -1,11 +1,12 @@
 //! Chooses the rows and the columns of a counterexample from the acts that have a weight.
 
 use super::{MAX_ROWS, Part, Past, RelevantSteps, Row, Weight, facts};
+use crate::counterexample::chain::Reason;
 use results::trace::{TraceCause, TraceEffect, TraceStep};
 use results::{CompactSort, Fact, NodeId};
 use std::cmp::Reverse;
 
-/// The maximum number of nodes and clients in a diagram.
+/// The maximum number of nodes and clients in a diagram, unless its chain of reasons has more.
 const MAX_COLUMNS: usize = 7;
 /// All nodes of a cluster of this size have a column.
 const SMALL_CLUSTER: usize = 4;
@@ -13,6 +14,8 @@ const SMALL_CLUSTER: usize = 4;
 const MIN_ACTS: usize = 9;
 /// Changes without a known part in the violation fill a counterexample up to this many rows.
 const FILLED_ROWS: usize = 10;
+/// A chain of reasons takes the room of this many rows.
+const CHAIN_ROWS: usize = 4;
 /// Further starts of elections need another reason to be shown.
 const MAX_ELECTIONS: usize = 4;
 /// With more disturbed messages or restarts, only the important ones get a whole caption.
@@ -20,7 +23,12 @@ const FEW_DISTURBED: usize = 3;
 
 impl Past<'_> {
     /// The most important acts of the nodes that have a column. Of equally important acts, the latest are kept.
-    pub(super) fn pick(self, named: &[NodeId]) -> RelevantSteps {
+    pub(super) fn pick(mut self, named: &[NodeId], reasons: &[Reason]) -> RelevantSteps {
+        for reason in reasons {
+            let weight = self.weights.entry(reason.act).or_insert(Weight::Reason);
+            *weight = Weight::Reason.min(*weight);
+        }
+
         let mut ranked = Vec::from_iter(self.weights.iter().map(|(act, weight)| (*weight, *act)));
         ranked.compact_sort_by_key(|(weight, act)| (*weight, Reverse(*act)));
 
@@ -49,12 +57,21 @@ impl Past<'_> {
         let mut chosen = self.needed();
         let max = MAX_ROWS.max(chosen.len() + MIN_ACTS);
 
+        // The steps of the chain of reasons need no room. Its sentences take the place of the least important rows.
+        let essential = ranked.iter().filter(|(weight, _)| *weight <= Weight::Reason);
+        let essential = Vec::from_iter(essential.map(|(_, act)| *act));
+        let taken = if essential.len() > 1 { CHAIN_ROWS } else { 0 };
+        chosen.extend(essential);
+        chosen.compact_sort_by(Ord::cmp);
+        chosen.dedup();
+
         for &(weight, act) in ranked {
             // Skip the act if the rows for its weight are used up. A smaller weight is more important.
             let room = match weight {
                 Weight::Besides => 0,
-                Weight::Receipt | Weight::Change => FILLED_ROWS,
-                _ => max,
+                Weight::Receipt | Weight::Change => FILLED_ROWS - taken,
+                Weight::Loss | Weight::Subject => max,
+                _ => max - taken,
             };
             if chosen.len() >= room || chosen.contains(&act) {
                 continue;
@@ -195,6 +212,9 @@ impl Past<'_> {
         let senders = &self.acts.senders;
 
         let mut wanted = Vec::from_iter(self.step(self.end).node);
+        let reasons = ranked.iter().filter(|(weight, _)| *weight == Weight::Reason);
+        wanted.extend(reasons.filter_map(|(_, act)| self.step(*act).node));
+        let needed = wanted.len();
         wanted.extend(named.iter().filter(|node| senders.has_acted(**node)));
         wanted.extend(&self.about);
         for (_, act) in
@@ -208,8 +228,8 @@ impl Past<'_> {
         }
 
         let mut columns = Vec::new();
-        for node in wanted {
-            if columns.len() < MAX_COLUMNS && !columns.contains(&node) {
+        for (position, node) in wanted.into_iter().enumerate() {
+            if (position < needed || columns.len() < MAX_COLUMNS) && !columns.contains(&node) {
                 columns.push(node);
             }
         }

@@ -13,7 +13,7 @@ pub(crate) fn facts(step: &TraceStep) -> impl Iterator<Item = &Fact> {
 }
 
 /// Whether a text starts with the name of this request: `c1#5 put x 1`.
-pub(super) fn is_of(text: &str, request: &str) -> bool {
+pub(crate) fn is_of(text: &str, request: &str) -> bool {
     text.strip_prefix(request).is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
 }
 

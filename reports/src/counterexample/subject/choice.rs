@@ -2,8 +2,9 @@
 
 use super::items::{Item, Kind};
 use super::naming::is_distinct;
+use crate::counterexample::server_timeline::weight;
 use results::logs::{self, Weight};
-use results::sorted::VecMap;
+use results::sorted::{VecMap, VecSet};
 use results::trace::programs::Subject;
 use results::{CompactSort, NodeId, Span, Time};
 
@@ -36,6 +37,8 @@ pub(super) struct Focus<'a> {
     pub turns: Vec<Time>,
     /// Whether the whole cluster makes no progress.
     pub is_stall: bool,
+    /// The shapes of the errors that the run has without faults.
+    pub usual: VecSet<String>,
 }
 
 impl Focus<'_> {
@@ -186,6 +189,7 @@ fn rank_by_content(items: &[Item], focus: &Focus<'_>) -> Vec<Rank> {
             focus.is_stall && !focus.is_transaction() && item.at > last_key + REACTION;
         let is_general = is_election || has_one_subject || is_after_stall;
 
+        let is_error = || weight(&item.text, &focus.usual) == Weight::Error;
         ranks.push(match item.kind {
             _ if item.is_key => KEY,
             _ if item.is_last => CAUSE,
@@ -200,11 +204,9 @@ fn rank_by_content(items: &[Item], focus: &Focus<'_>) -> Vec<Rank> {
             Kind::Line if item.names_other || item.is_of_leader => UNRELATED,
             Kind::Line if logs::weight(&item.text) == Weight::Expected => UNRELATED,
             Kind::Line if focus.is_before_stall() && !is_after_stall => UNRELATED,
-            Kind::Line if is_election && logs::weight(&item.text) == Weight::Error => CAUSE,
+            Kind::Line if is_election && is_error() => CAUSE,
             Kind::Line if is_general || since.is_some() => RELATED,
-            Kind::Line if logs::weight(&item.text) == Weight::Error && item.at >= first_key => {
-                CONTEXT
-            }
+            Kind::Line if is_error() && item.at >= first_key => CONTEXT,
             Kind::Line => UNRELATED,
 
             _ if is_after_stall => RELATED,

@@ -2,10 +2,11 @@
 
 use super::super::Pbft;
 use super::super::message::{Digest, Message, PrePrepare, Seq, View, Vote};
-use super::Ghost;
+use super::{Ghost, premises};
 use crate::pbft::promises::{AGREEMENT, PREPARED_UNIQUENESS, VIEW_CHANGE_PRESERVATION};
+use checkers::safety::cite_decision;
 use sim_core::context::Kinds;
-use sim_core::{Effect, Fact, Invariant, NodeId, Nodes, Service, Step, Violation};
+use sim_core::{Effect, Fact, Invariant, NodeId, Nodes, Service, Step, Violation, because};
 
 /// S1: a sequence number has the same committed batch at all correct replicas, whatever the view.
 #[derive(Clone, Debug, Default)]
@@ -20,6 +21,7 @@ impl<S: Service> Invariant<Pbft<S>> for CommitAgreement {
             let Fact::Decides { slot, epoch, value, .. } = *fact else { continue };
             let (first, before, other) = self.0.first(slot, (step.node, epoch, value));
             if other != value {
+                cite_decision(first, slot);
                 let why = format!(
                     "{} committed a different batch at {slot} in view {epoch} than {first} had in \
                      view {before}",
@@ -47,6 +49,13 @@ impl<S: Service> Invariant<Pbft<S>> for PreparedUniqueness {
             let Vote { view, seq, digest } = *vote;
             let (first, other) = self.0.first((seq, view), (step.node, digest));
             if other != digest {
+                because(move |past| {
+                    let earlier = Vote { view, seq, digest: other };
+                    let commits =
+                        past.sent(|message: &Message<S>| *message == Message::Commit(earlier));
+                    commits.by(first).first(format!("prepares {earlier}"));
+                    past.now(format!("prepares {digest} at the same number in the same view"));
+                });
                 let why = format!(
                     "{} prepared {digest} as number {seq} in view {view}, but {first} had prepared \
                      {other} there",
@@ -123,6 +132,22 @@ impl<S: Service> Invariant<Pbft<S>> for ViewChangePreservation {
             };
 
             if let Some((seq, committed, accepted)) = contradicted {
+                because(move |past| {
+                    let commits = past.claimed(|fact| matches!(*fact, Fact::Decides { slot, epoch, .. } if (slot, epoch) == (seq, committed)));
+                    commits.first(format!("commits number {seq} in view {committed}"));
+                    premises::view_changes::<S>(past, accepted)
+                        .each_node(format!("asks for view {accepted}"));
+                    let accepts = past.sent(|message: &Message<S>| match message {
+                        Message::NewView(new) => {
+                            new.view == accepted && new.chosen.iter().any(|(its, _)| *its == seq)
+                        }
+                        Message::PrePrepare(it) => (it.view, it.seq) == (accepted, seq),
+                        Message::Prepare(vote) => (vote.view, vote.seq) == (accepted, seq),
+                        _ => false,
+                    });
+                    accepts
+                        .first(format!("accepts another batch at number {seq} in view {accepted}"));
+                });
                 let why = format!(
                     "the batch that was committed at {seq} in view {committed} was replaced by \
                      another one in view {accepted}; {} showed it",

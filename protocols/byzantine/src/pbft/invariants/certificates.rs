@@ -10,10 +10,11 @@ use super::super::message::{
 };
 use super::super::quorums::Quorums;
 use super::changes::Changes;
-use super::{Ghost, PerMachine};
+use super::{Ghost, PerMachine, premises};
 use crate::pbft::promises::CERTIFICATES;
 use sim_core::{
     Cause, Effect, Fact, Invariant, NodeId, NodeSet, Nodes, Service, Span, Step, VecSet, Violation,
+    because,
 };
 
 /// The required messages:
@@ -48,6 +49,8 @@ type Batch = (Seq, View, u64);
 struct Patience {
     executed: Seq,
     last: Option<(View, Span)>,
+    /// The number of the step that has set that timeout.
+    step: u64,
 }
 
 impl<K: Ord + Copy> Ghost<K, NodeSet> {
@@ -115,6 +118,10 @@ impl Certificates {
         let began = replica.began.as_ref().is_some_and(|new| new.start == (seq, digest));
         let is_enough = reporters.len() >= Quorums::of(nodes.len() as u32).weak || began;
         (!is_enough).then(|| {
+            because(move |past| {
+                premises::checkpoints::<S>(past, seq, digest);
+                past.now("fetches that state after only these reports");
+            });
             format!("fetched the state after {seq}, which only {reporters} had reported to it")
         })
     }
@@ -128,6 +135,11 @@ impl Certificates {
         let agree = nodes.process(step.machine)?.unproven_and_agreed(vote.seq)?;
         let weak = Quorums::of(nodes.len() as u32).weak;
         (agree + 1 >= weak).then(|| {
+            let vote = *vote;
+            because(move |past| {
+                premises::acceptances::<S>(past, vote).each_node(format!("accepts {vote}"));
+                past.now("knows of that, and still does not accept it");
+            });
             format!(
                 "did not accept the proposal at {}, although the primary and {agree} others had",
                 vote.seq
@@ -174,6 +186,14 @@ impl Certificates {
                 let primary = NodeId((vote.view % u64::from(quorums.replicas)) as u32);
                 let backups = self.prepares.senders(batch(vote))?;
                 let voters = below_quorum(backups.or(NodeSet::of(primary)))?;
+                let vote = *vote;
+                because(move |past| {
+                    premises::acceptances::<S>(past, vote).each_node(format!("accepts {vote}"));
+                    past.now(format!(
+                        "considers it prepared, which needs {} replicas",
+                        quorums.quorum
+                    ));
+                });
                 Some(format!("considers {vote} prepared, but only {voters} can have agreed to it"))
             }
 
@@ -183,6 +203,13 @@ impl Certificates {
                 let assumed = byzantine(nodes).or(NodeSet::of(me));
                 let committers = self.committers((slot, epoch, value), assumed)?;
                 let voters = below_quorum(committers)?;
+                because(move |past| {
+                    premises::commits::<S>(past, slot, value);
+                    past.now(format!(
+                        "executes it as committed, which needs {} COMMITs",
+                        quorums.quorum
+                    ));
+                });
                 Some(format!(
                     "executed a batch as committed at {slot} in view {epoch}, but only {voters} can \
                      have sent COMMIT for it"
@@ -197,6 +224,14 @@ impl Certificates {
                 let log_size = nodes.process(step.machine)?.config.log_size;
                 let why = check_new_view(new, quorums, log_size)
                     .or_else(|| self.changes.check_authors(nodes, step, new))?;
+                let view = new.view;
+                because(move |past| {
+                    premises::view_changes::<S>(past, view)
+                        .each_node(format!("asks for view {view}"));
+                    past.now(format!(
+                        "enters view {view} with a start that these messages do not justify"
+                    ));
+                });
                 Some(format!("entered view {}, {why}", new.view))
             }
 
@@ -209,6 +244,11 @@ impl Certificates {
                 if !follows_others || leavers.len() >= quorums.weak {
                     return None;
                 }
+                because(move |past| {
+                    let others = premises::view_changes::<S>(past, view).earlier();
+                    others.each_node(format!("asks for view {view}"));
+                    past.now(format!("follows, which needs {} other replicas", quorums.weak));
+                });
                 Some(format!(
                     "left its view for view {view} too early: only {leavers} can have left it before"
                 ))
@@ -235,6 +275,13 @@ impl Certificates {
         let heard = self.heard.get(step.machine)?;
         let reporters = heard.senders((seq, digest))?.or(NodeSet::of(step.node));
         (reporters.len() < quorums.quorum).then(|| {
+            because(move |past| {
+                premises::checkpoints::<S>(past, seq, digest);
+                past.now(format!(
+                    "considers it stable, which needs {} equal reports",
+                    quorums.quorum
+                ));
+            });
             format!("considers its state after {seq} stable, but only {reporters} have reported it")
         })
     }
@@ -251,7 +298,7 @@ impl Certificates {
         // Forget the last timeout after progress or a restart.
         let known = self.patience.of(nodes, step.machine);
         if known.executed != replica.executed() || matches!(step.cause, Cause::Boot) {
-            *known = Patience { executed: replica.executed(), last: None };
+            *known = Patience { executed: replica.executed(), ..Patience::default() };
             return None;
         }
 
@@ -261,6 +308,7 @@ impl Certificates {
             _ => None,
         })?;
         let view = replica.view();
+        let last_step = std::mem::replace(&mut known.step, step.number);
         let (last_view, last_timeout) = known.last.replace((view, timeout))?;
 
         // A later view must get twice the time, up to the maximum.
@@ -268,6 +316,10 @@ impl Certificates {
         if view <= last_view || timeout >= required {
             return None;
         }
+        because(move |past| {
+            past.step(last_step, format!("waits {} for view {last_view}", last_timeout.short()));
+            past.now(format!("waits only {} for view {view}", timeout.short()));
+        });
         Some(format!(
             "set a timeout of {} for view {view}, although {} was not enough for view {last_view}",
             timeout.short(),

@@ -4,8 +4,11 @@ use super::super::Pbft;
 use super::super::message::{Digest, Record, Seq, StateDigest, View};
 use super::{Ghost, PerMachine};
 use crate::pbft::promises::{EXECUTION_ORDER, STABLE_CHECKPOINTS, WATER_MARKS};
+use checkers::safety::{cite_gap, cite_state};
 use sim_core::context::Kinds;
-use sim_core::{Cause, Effect, Fact, Invariant, NodeId, Nodes, Service, Step, VecMap, Violation};
+use sim_core::{
+    Cause, Effect, Fact, Invariant, NodeId, Nodes, Service, Step, VecMap, Violation, because,
+};
 
 /// S4: a replica executes batches in order and without gaps, and honest replicas reach the same states.
 #[derive(Clone, Debug, Default)]
@@ -18,7 +21,10 @@ impl ExecutionOrder {
     /// Records a replica's state after a sequence number. Explains that it differs from the first one, if it does.
     fn compare_state(&mut self, node: NodeId, seq: Seq, state: StateDigest) -> Option<String> {
         let (first, other) = self.states.first(seq, (node, state));
-        (other != state).then(|| format!("{node} has a different state after {seq} than {first}"))
+        (other != state).then(|| {
+            cite_state(first, seq);
+            format!("{node} has a different state after {seq} than {first}")
+        })
     }
 }
 
@@ -43,6 +49,7 @@ impl<S: Service> Invariant<Pbft<S>> for ExecutionOrder {
                     if slot == before + 1 {
                         other_state
                     } else {
+                        cite_gap(before, slot);
                         Some(format!("{} executed {slot} directly after {before}", step.node))
                     }
                 }
@@ -86,6 +93,7 @@ impl<S: Service> Invariant<Pbft<S>> for StableCheckpoints {
 
             let (first, other) = self.0.first(seq, (step.node, state));
             if other != state {
+                cite_state(first, seq);
                 let why = format!(
                     "{} made a checkpoint after {seq} stable, but {first} had reached a different \
                      state there",
@@ -174,6 +182,11 @@ impl<S: Service> Invariant<Pbft<S>> for WaterMarks {
                     if problem.is_none()
                         && let Some(seq) = Self::find_lost(prepared, stable, records)
                     {
+                        because(move |past| {
+                            let records = past.written(|record: &Record<S>| matches!(record, Record::Prepared(vote) if vote.seq == seq));
+                            records.by(me).last(format!("prepares a batch at number {seq}"));
+                            past.now(format!("drops it, with its stable checkpoint at {stable}"));
+                        });
                         problem =
                             Some(format!("{me} discarded the batch that it had prepared at {seq}"));
                     }

@@ -9,6 +9,7 @@ mod certificates;
 mod changes;
 mod checkpoints;
 pub(super) mod duties;
+mod premises;
 mod votes;
 
 pub(crate) use agreement::{CommitAgreement, PreparedUniqueness, ViewChangePreservation};

@@ -2,10 +2,12 @@
 
 use super::super::Pbft;
 use super::super::message::{Digest, Message, Record, SealedRequest, Seq, View, Vote};
-use super::{Ghost, PerMachine};
+use super::{Ghost, PerMachine, premises};
 use crate::pbft::promises::{ONE_VOTE, VALIDITY};
 use sim_core::context::Kinds;
-use sim_core::{Authentication, Cause, Effect, Invariant, NodeId, Nodes, Service, Step, Violation};
+use sim_core::{
+    Authentication, Cause, Effect, Invariant, NodeId, Nodes, Service, Step, Violation, because,
+};
 
 /// S9: an honest replica votes for one batch per sequence number and view, and never in a view that it left.
 /// This also holds after a crash, so a vote must be on disk before it is sent.
@@ -21,9 +23,15 @@ struct CastVotes {
 }
 
 impl CastVotes {
-    fn wrong(&mut self, vote: Vote) -> Option<String> {
+    fn wrong<S: Service>(&mut self, vote: Vote) -> Option<String> {
         let Vote { view, seq, digest } = vote;
         if view < self.left_for {
+            let left_for = self.left_for;
+            because(move |past| {
+                let changes = premises::view_changes::<S>(past, left_for).by(past.node());
+                changes.first(format!("leaves its view for view {left_for}"));
+                past.now(format!("votes at number {seq} in the older view {view}"));
+            });
             return Some(format!(
                 "voted at {seq} in view {view}, although it had left that view for view {}",
                 self.left_for
@@ -31,6 +39,11 @@ impl CastVotes {
         }
         let first = self.votes.first((seq, view), digest);
         (first != digest).then(|| {
+            because(move |past| {
+                let earlier = Vote { view, seq, digest: first };
+                premises::acceptances::<S>(past, earlier).by(past.node()).first(format!("accepts {earlier}"));
+                past.now(format!("votes for {digest} at the same number in the same view"));
+            });
             format!(
                 "voted for {digest} as number {seq} in view {view}, but had already voted for {first}"
             )
@@ -51,12 +64,12 @@ impl<S: Service> Invariant<Pbft<S>> for OneVote {
                     cast.left_for = cast.left_for.max(change.content.view);
                     None
                 }
-                Message::Prepare(vote) | Message::Commit(vote) => cast.wrong(*vote),
+                Message::Prepare(vote) | Message::Commit(vote) => cast.wrong::<S>(*vote),
                 Message::PrePrepare(proposal) => {
                     let view = proposal.view;
                     let seq = proposal.seq;
                     let digest = proposal.digest;
-                    cast.wrong(Vote { view, seq, digest })
+                    cast.wrong::<S>(Vote { view, seq, digest })
                 }
                 _ => None,
             });

@@ -3,11 +3,11 @@
 use super::super::MultiPaxos;
 use super::super::log::{Slot, Vote};
 use super::super::message::Message;
-use super::{Nodes, Step};
+use super::{Nodes, Step, premises};
 use crate::multi_paxos::promises::PROMISE_INTEGRITY;
 use checkers::safety::Ring;
 use common::ballot::Ballot;
-use sim_core::{Cause, Effect, Invariant, Service, Violation};
+use sim_core::{Cause, Effect, Invariant, Service, Violation, because};
 
 /// An acceptor is bound by what it has sent, even after a restart. It promises no lower ballot and votes in none.
 /// Each promise reports its highest vote for every slot, except for slots that it reports as compacted.
@@ -23,6 +23,23 @@ struct Sent {
 
 /// Number of slots that are remembered for each acceptor.
 const SLOTS: usize = 1 << 12;
+
+/// Cites the message that has bound the acceptor to a ballot, and what it `does` in the violating step.
+#[cold]
+fn cite_promise<S: Service>(promised: Ballot, does: String) {
+    because(move |past| {
+        let binds = past.sent(|message: &Message<S>| match *message {
+            Message::Promise { ballot, .. }
+            | Message::Accepted { ballot, .. }
+            | Message::AcceptedBatch { ballot, .. }
+            | Message::Alive { ballot, .. }
+            | Message::Nack { promised: ballot, .. } => ballot == promised,
+            _ => false,
+        });
+        binds.by(past.node()).first(format!("binds itself to ballot {promised}"));
+        past.now(does);
+    });
+}
 
 impl Sent {
     /// Records a message of the acceptor. Returns how it contradicts an earlier one, if it does.
@@ -41,6 +58,7 @@ impl Sent {
             _ => return None,
         };
         if ballot < self.promised {
+            cite_promise::<S>(self.promised, format!("answers for the lower ballot {ballot}"));
             return Some(format!(
                 "{action} ballot {ballot}, but had already promised {}",
                 self.promised
@@ -81,6 +99,12 @@ impl Sent {
                 continue;
             }
 
+            let vote = *vote;
+            because(move |past| {
+                let votes = premises::votes::<S>(past, vote, slot).by(past.node());
+                votes.first(format!("votes for slot {slot} in ballot {vote}"));
+                past.now(format!("promises ballot {ballot}, and does not report that vote"));
+            });
             let reported = reported.map_or("none".to_string(), |vote| vote.to_string());
             return Some(format!(
                 "promised {ballot} and reported {reported} as its highest vote for slot {slot}, \
@@ -108,6 +132,7 @@ impl<S: Service> Invariant<MultiPaxos<S>> for PromiseIntegrity {
         {
             let now = server.promised();
             let then = sent.promised;
+            cite_promise::<S>(then, "restarts without that promise".to_owned());
             wrong =
                 Some(format!("restarted with a promise of {now}, but had already promised {then}"));
         }

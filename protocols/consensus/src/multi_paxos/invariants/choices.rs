@@ -3,7 +3,7 @@
 use super::super::log::{Command, Slot, Value};
 use super::super::message::{Message, Record};
 use super::super::{MultiPaxos, Role, words};
-use super::{Nodes, Step};
+use super::{Nodes, Step, premises};
 use crate::multi_paxos::promises::{
     AGREEMENT, BALLOT_UNIQUENESS, LEARNER_CONSISTENCY, PROPOSAL_RULE, RECONFIGURATION_WINDOW,
     VALIDITY,
@@ -14,7 +14,8 @@ use common::ballot::{Ballot, Begun};
 use sim_core::CompactSort;
 use sim_core::drive::replay::stable_hash;
 use sim_core::{
-    Cause, Effect, Fact, Invariant, Machine, NodeId, NodeSet, RequestId, Service, VecMap, Violation,
+    Cause, Effect, Fact, Invariant, Machine, NodeId, NodeSet, RequestId, Service, VecMap,
+    Violation, because,
 };
 use smallvec::SmallVec;
 use std::collections::VecDeque;
@@ -129,8 +130,13 @@ impl Choices {
         let Some(place) = self.slots.at(slot) else { return (None, false) };
         let checksum = value.checksum;
         if let Some(known) = place.find(ballot) {
-            let why =
-                || format!("{proposer} proposed two values for slot {slot} in ballot {ballot}");
+            let why = || {
+                because(move |past| {
+                    premises::proposal::<S>(past, ballot, slot);
+                    past.now("has another value for the same slot and ballot");
+                });
+                format!("{proposer} proposed two values for slot {slot} in ballot {ballot}")
+            };
             return ((known.value != checksum).then(|| BALLOT_UNIQUENESS.violation(why())), false);
         }
 
@@ -176,11 +182,17 @@ impl Choices {
             return Some(RECONFIGURATION_WINDOW.violation(why));
         }
 
-        self.check_proposal_rule(node, ballot, slot, value.checksum)
+        self.check_proposal_rule::<S>(node, ballot, slot, value.checksum)
     }
 
     /// Checks P2c: a majority has promised the ballot, and the value is that of their highest vote, if they have one.
-    fn check_proposal_rule(&self, node: NodeId, ballot: Ballot, slot: Slot, value: u64) -> Found {
+    fn check_proposal_rule<S: Service>(
+        &self,
+        node: NodeId,
+        ballot: Ballot,
+        slot: Slot,
+        value: u64,
+    ) -> Found {
         let acceptors = self.acceptors_of(slot);
         let quorum = self.quorums.election().size(acceptors.len());
 
@@ -193,6 +205,13 @@ impl Choices {
 
         // Check that they are a majority, which completes phase 1.
         if promised.len() < quorum {
+            let acceptors = *acceptors;
+            because(move |past| {
+                premises::promises::<S>(past, ballot);
+                past.now(format!(
+                    "proposes for slot {slot}, which needs {quorum} promises of {acceptors}"
+                ));
+            });
             let why = format!(
                 "{node} proposed for slot {slot} in ballot {ballot}, which only {} of {} acceptors had promised",
                 promised.len(),
@@ -215,6 +234,12 @@ impl Choices {
             return None;
         }
 
+        let (highest, _) = votes.last().copied().flatten()?;
+        because(move |past| {
+            premises::voters::<S>(past, highest, slot);
+            premises::promises::<S>(past, ballot);
+            past.now(format!("proposes another value for slot {slot}"));
+        });
         let why = format!(
             "{node} proposed {value:016x} for slot {slot} in ballot {ballot}, but the highest votes of the \
              acceptors that promised are {votes:x?}"
@@ -223,7 +248,7 @@ impl Choices {
     }
 
     /// Records a vote that an acceptor has reported, and the value that it chooses. Returns any violation.
-    fn vote(&mut self, node: NodeId, ballot: Ballot, slot: Slot) -> Found {
+    fn vote<S: Service>(&mut self, node: NodeId, ballot: Ballot, slot: Slot) -> Found {
         let acceptors = *self.acceptors_of(slot);
         let place = self.slots.at(slot)?;
         let proposal = place.find(ballot)?;
@@ -231,6 +256,12 @@ impl Choices {
 
         // Only the acceptors of a slot may vote, and a majority of them chooses the value.
         if !acceptors.contains(node) {
+            because(move |past| {
+                premises::proposal::<S>(past, ballot, slot);
+                past.now(format!(
+                    "votes for it, although the acceptors of that slot are {acceptors}"
+                ));
+            });
             let why = format!("{node} voted for slot {slot}, but is not an acceptor of this slot");
             return Some(RECONFIGURATION_WINDOW.violation(why));
         }
@@ -245,6 +276,13 @@ impl Choices {
             if chosen == value {
                 return None;
             }
+            because(move |past| {
+                premises::voters::<S>(past, first, slot);
+                premises::proposal::<S>(past, ballot, slot);
+                premises::voters::<S>(past, ballot, slot);
+                let own = premises::votes::<S>(past, ballot, slot).by(node);
+                own.first("completes a quorum, which chooses a second value");
+            });
             let why = format!(
                 "{value:016x} was chosen for slot {slot} in ballot {ballot} by the vote of {node}, but \
                  {chosen:016x} had been chosen in ballot {first}"
@@ -265,13 +303,25 @@ impl Choices {
     }
 
     /// Checks that the value which a server executes is the chosen one.
-    fn learn(&mut self, node: NodeId, slot: Slot, value: u64) -> Found {
-        match self.slots.at(slot)?.chosen {
+    fn learn<S: Service>(&mut self, node: NodeId, slot: Slot, value: u64) -> Found {
+        let place = self.slots.at(slot)?;
+        match place.chosen {
             None => {
+                let last = place.proposals.last().map(|proposal| proposal.ballot);
+                because(move |past| {
+                    premises::voters::<S>(past, last.unwrap_or_default(), slot);
+                    past.now(format!(
+                        "executes slot {slot}, which has no quorum of votes in one ballot"
+                    ));
+                });
                 let why = format!("{node} executed slot {slot}, but no value was chosen for it");
                 Some(LEARNER_CONSISTENCY.violation(why))
             }
             Some((ballot, chosen)) => (chosen != value).then(|| {
+                because(move |past| {
+                    premises::voters::<S>(past, ballot, slot);
+                    past.now(format!("executes another value at slot {slot}"));
+                });
                 let why = format!(
                     "{node} executed {value:016x} at slot {slot}, but {chosen:016x} was chosen \
                      in ballot {ballot}"
@@ -299,12 +349,14 @@ impl Choices {
         match message {
             Message::Accepted { .. } | Message::AcceptedBatch { .. } => {
                 message.voted_slots().find_map(|slot| {
-                    self.check_counted_votes(ballot, slot, leader.votes_counted(slot)?)
+                    self.check_counted_votes::<S>(ballot, slot, leader.votes_counted(slot)?)
                 })
             }
-            Message::Learn { first, values } => (*first..)
-                .zip(values.iter())
-                .find_map(|(slot, value)| self.check_learned_value(ballot, slot, value.checksum)),
+            Message::Learn { first, values } => {
+                (*first..).zip(values.iter()).find_map(|(slot, value)| {
+                    self.check_learned_value::<S>(ballot, slot, value.checksum)
+                })
+            }
 
             // A snapshot hides which value was chosen, so the leader must stop if it covers an open proposal.
             Message::Install { .. } => {
@@ -312,6 +364,10 @@ impl Choices {
                 if ballot_before != ballot || slot > leader.executed() {
                     return None;
                 }
+                because(move |past| {
+                    premises::proposal::<S>(past, ballot, slot);
+                    past.now("installs a snapshot that covers this slot, and still leads");
+                });
                 let why = format!(
                     "{me} continued to lead ballot {ballot}, in which it had proposed a value for slot {slot}, \
                      although it installed a snapshot that covers this slot"
@@ -323,7 +379,12 @@ impl Choices {
     }
 
     /// Checks that the leader of a ballot has counted only votes of this ballot for a slot.
-    fn check_counted_votes(&mut self, ballot: Ballot, slot: Slot, counted: NodeSet) -> Found {
+    fn check_counted_votes<S: Service>(
+        &mut self,
+        ballot: Ballot,
+        slot: Slot,
+        counted: NodeSet,
+    ) -> Found {
         let voters = self.slots.at(slot)?.find(ballot)?.voters;
         let others = counted.without(voters);
         if others.is_empty() {
@@ -331,6 +392,11 @@ impl Choices {
         }
 
         let me = ballot.proposer;
+        because(move |past| {
+            premises::proposal::<S>(past, ballot, slot);
+            premises::voters::<S>(past, ballot, slot);
+            past.now(format!("counts votes of {counted}"));
+        });
         let why = format!(
             "{me} counted votes of {others} for slot {slot} that do not belong to its ballot {ballot}"
         );
@@ -338,13 +404,22 @@ impl Choices {
     }
 
     /// Checks that a leader which goes on has learned the value that it proposed. Another one shows a higher ballot.
-    fn check_learned_value(&mut self, ballot: Ballot, slot: Slot, chosen: u64) -> Found {
+    fn check_learned_value<S: Service>(
+        &mut self,
+        ballot: Ballot,
+        slot: Slot,
+        chosen: u64,
+    ) -> Found {
         let own = self.slots.at(slot)?.find(ballot)?.value;
         if own == chosen {
             return None;
         }
 
         let me = ballot.proposer;
+        because(move |past| {
+            premises::proposal::<S>(past, ballot, slot);
+            past.now("learns that another value was chosen, and still leads");
+        });
         let why = format!(
             "{me} continued to lead ballot {ballot}, in which it had proposed {own:016x} for slot {slot}, \
              although it learned that {chosen:016x} was chosen"
@@ -380,6 +455,13 @@ impl Choices {
             Message::Prepare { ballot, .. } => {
                 let (starts, ballots) = &mut self.begun[node.index()];
                 let why = ballots.begins(node, *ballot, *starts).err()?;
+                let ballot = *ballot;
+                because(move |past| {
+                    let begins = past.sent(|message: &Message<S>| matches!(*message, Message::Prepare { ballot: its, .. } if its >= ballot));
+                    begins.by(node).first(format!("starts ballot {ballot} or a higher one"));
+                    past.started().by(node).last("restarts");
+                    past.now(format!("starts ballot {ballot}"));
+                });
                 Some(BALLOT_UNIQUENESS.violation(why))
             }
 
@@ -391,7 +473,7 @@ impl Choices {
                     // Record the proposal too, because its leader may have crashed after its own vote, before sending.
                     let proposal = (vote.ballot, *slot);
                     let (of_proposal, _) = self.note(vote.ballot.proposer, proposal, &vote.value);
-                    let of_vote = self.vote(node, vote.ballot, *slot);
+                    let of_vote = self.vote::<S>(node, vote.ballot, *slot);
                     found = found.or(of_proposal).or(of_vote);
                 }
                 found
@@ -417,7 +499,7 @@ impl Choices {
                     {
                         found = found.or(self.propose(node, *ballot, slot, &vote.value));
                     }
-                    found = found.or(self.vote(node, *ballot, slot));
+                    found = found.or(self.vote::<S>(node, *ballot, slot));
                 }
                 found
             }
@@ -456,7 +538,7 @@ impl<S: Service> Invariant<MultiPaxos<S>> for Choices {
             let found = match effect {
                 Effect::Send { message, .. } => self.check_sent(nodes, step, message),
                 Effect::Claim(claim) => match claim.fact {
-                    Fact::Decides { slot, value, .. } => self.learn(step.node, slot, value),
+                    Fact::Decides { slot, value, .. } => self.learn::<S>(step.node, slot, value),
                     _ => None,
                 },
                 _ => None,

@@ -4,7 +4,7 @@ use super::super::MultiPaxos;
 use super::super::log::Slot;
 use super::{Nodes, Step};
 use crate::multi_paxos::promises::{PREFIX_EXECUTION, STATE_EQUALITY};
-use checkers::safety::Agreement;
+use checkers::safety::{Agreement, cite_gap};
 use sim_core::context::Kinds;
 use sim_core::{Cause, Fact, Invariant, Service, Violation};
 
@@ -35,6 +35,7 @@ impl<S: Service> Invariant<MultiPaxos<S>> for PrefixExecution {
             match fact {
                 Fact::Decides { slot, .. } => {
                     if *last + 1 != *slot {
+                        cite_gap(*last, *slot);
                         let why = format!(
                             "{} executed slot {slot} directly after slot {last}",
                             step.node

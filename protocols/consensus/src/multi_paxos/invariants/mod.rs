@@ -9,6 +9,7 @@ mod choices;
 pub(super) mod duties;
 mod execution;
 mod leases;
+mod premises;
 
 pub use acceptors::PromiseIntegrity;
 pub use choices::Choices;

@@ -3,12 +3,15 @@
 //! Both properties depend on what servers have acknowledged durably, so one structure records this for both.
 
 use super::super::log::{Index, Term};
-use super::super::message::{AppendResult, Message, Record};
+use super::super::message::Record;
 use super::super::{Raft, Role};
 use super::PerMachine;
+use super::premises::{self, acknowledged};
 use crate::raft::promises::{COMMITMENT, LEADER_COMPLETENESS};
 use sim_core::context::Kinds;
-use sim_core::{Effect, Fact, Invariant, NodeId, NodeSet, Nodes, Service, Step, Violation};
+use sim_core::{
+    Effect, Fact, Invariant, NodeId, NodeSet, Nodes, Service, Step, Violation, because,
+};
 
 /// Leader completeness and commitment.
 ///
@@ -66,16 +69,6 @@ impl Acknowledged {
         }
         let servers = (0..).map(NodeId).zip(&self.by);
         servers.filter(|(_, held)| **held >= index).map(|(server, _)| server).collect()
-    }
-}
-
-/// What a message acknowledges: the term, and the last index.
-#[inline]
-fn acknowledged<S: Service>(message: &Message<S>) -> Option<(Term, Index)> {
-    match message {
-        Message::Appended { term, outcome: AppendResult::Matched(index), .. }
-        | Message::OwnSync { term, index } => Some((*term, *index)),
-        _ => None,
     }
 }
 
@@ -164,11 +157,17 @@ impl Commits {
             return Ok(());
         }
 
+        let (term, index, new_term) = (*term, *index, raft.term());
+        because(move |past| {
+            premises::commit::<S>(past, term, index);
+            premises::votes::<S>(past, new_term, past.node());
+            past.now(format!("becomes the leader of term {new_term} without that entry"));
+        });
         let why = format!(
             "{} became leader of term {}, but its log {}; term {term} had committed up to entry {index}",
             step.node,
             raft.term(),
-            match log.term_at(*index) {
+            match log.term_at(index) {
                 Some(own) => format!("has an entry of term {own} at {index}, or differs before it"),
                 None => format!("ends at entry {}", log.last_index()),
             }
@@ -192,7 +191,13 @@ impl Commits {
         let Some(term) = raft.log().term_at(slot) else { return Ok(()) };
 
         // A leader must not count the replicas of an entry from an earlier term (section 5.4.2).
-        if term < raft.term() {
+        let own_term = raft.term();
+        if term < own_term {
+            because(move |past| {
+                premises::entry::<S>(past, me, slot, &format!(", which is of term {term}"));
+                premises::election(past, own_term);
+                past.now(format!("commits entry {slot}, and no entry of term {own_term} with it"));
+            });
             let why = format!(
                 "{me} committed entry {slot} of term {term} by counting replicas, but it leads term {}",
                 raft.term()
@@ -215,6 +220,12 @@ impl Commits {
             return Ok(());
         }
 
+        let config = raft.members().since(slot).next().map_or(0, |(index, _)| index);
+        because(move |past| {
+            premises::entry::<S>(past, me, config, ", which sets the voters");
+            premises::holders::<S>(past, own_term, slot);
+            past.now(format!("commits entry {slot} with only these acknowledgements"));
+        });
         let why = format!(
             "{me} committed entry {slot}, which only {holders} have acknowledged; the voters are {}",
             raft.members().at(slot)
@@ -251,6 +262,10 @@ impl<S: Service> Invariant<Raft<S>> for Commits {
                 Effect::Send { message, .. } => {
                     let Some((term, index)) = acknowledged(message) else { continue };
                     if unsynced <= index {
+                        because(move |past| {
+                            premises::entry::<S>(past, past.node(), unsynced, "");
+                            past.now("acknowledges it before the fsync");
+                        });
                         let why = format!(
                             "{} acknowledged its log up to entry {index}, but entry {unsynced} is not on its disk yet",
                             step.node

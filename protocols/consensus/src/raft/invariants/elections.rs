@@ -3,11 +3,13 @@
 use super::super::Raft;
 use super::super::log::{Index, Term};
 use super::super::message::Message;
-use super::PerMachine;
+use super::{PerMachine, premises};
 use crate::raft::promises::ELECTION_SAFETY;
 use checkers::safety::SingleLeader;
 use sim_core::context::{Kinds, Target};
-use sim_core::{Effect, Fact, Invariant, NodeId, NodeSet, Nodes, Service, Step, VecMap, Violation};
+use sim_core::{
+    Effect, Fact, Invariant, NodeId, NodeSet, Nodes, Service, Step, VecMap, Violation, because,
+};
 
 /// No term has two leaders (Fig. 3). To win, a candidate needs votes of that term from more than half of all voters
 /// (section 5.2), or from a majority of each group of voters during joint consensus (section 6). Without a majority,
@@ -44,6 +46,12 @@ impl ElectionSafety {
             *first > candidacy || members.has_quorum(raft.config().quorums().election(), voters);
         (!is_enough).then(|| {
             let term = raft.term();
+            because(move |past| {
+                let campaigns = past.claimed(|fact| *fact == Fact::Campaigns { epoch: term });
+                campaigns.by(me).last(format!("votes for itself in term {term}"));
+                premises::votes::<S>(past, term, me);
+                past.now("becomes the leader with only these votes");
+            });
             format!("{me} became leader of term {term} with votes from {voters} only; the voters are {members}")
         })
     }

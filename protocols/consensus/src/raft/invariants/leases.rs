@@ -7,7 +7,7 @@ use super::super::{Raft, Role};
 use super::PerMachine;
 use crate::raft::promises::LEASE_DISJOINTNESS;
 use common::lease::{LeaseDisjointness, let_down};
-use sim_core::{Cause, Invariant, NodeId, Nodes, Service, Step, Time, Violation};
+use sim_core::{Cause, Invariant, NodeId, Nodes, Service, Step, Time, Violation, because};
 
 /// Two servers never hold a lease at the same time. Voters guarantee this: they give no vote within the shortest
 /// election timeout after they heard from a leader (thesis, sections 4.2.3 and 6.4.1) or restarted, unless the leader
@@ -27,6 +27,8 @@ struct Voter {
     leads: bool,
     /// When it heard from a leader or restarted, by its own clock.
     heard: Time,
+    /// The number of that step.
+    step: u64,
 }
 
 impl Leases {
@@ -46,13 +48,13 @@ impl Leases {
 
         // Count a restart as contact with a leader, because the server may have heard from one just before its crash.
         if matches!(step.cause, Cause::Boot) {
-            known.heard = now;
+            (known.heard, known.step) = (now, step.number);
         }
         let Cause::Message { from, message } = step.cause else { return None };
         let is_from_leader =
             matches!(message, Message::AppendEntries(_) | Message::InstallSnapshot { .. });
         if is_from_leader && message.term() == raft.term() {
-            known.heard = now;
+            (known.heard, known.step) = (now, step.number);
         }
 
         // Check only a new vote for the sender. A transfer of leadership allows it while a lease may be valid.
@@ -66,6 +68,11 @@ impl Leases {
         if !was_leader && waited >= raft.config().election_timeout.from {
             return None;
         }
+        let contact = known.step;
+        because(move |past| {
+            past.step(contact, "must assume from here on that a leader has a lease");
+            past.now(format!("votes for {from}, only {} later", waited.short()));
+        });
         Some(format!(
             "voted for {from} in term {}, only {} after it heard from a leader that may hold a lease",
             ask.term,

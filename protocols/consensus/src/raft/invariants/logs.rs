@@ -3,11 +3,11 @@
 use super::super::log::{Index, Term};
 use super::super::message::Record;
 use super::super::{Raft, Role, start};
-use super::PerMachine;
+use super::{PerMachine, premises};
 use crate::raft::promises::{LEADER_APPEND_ONLY, LOG_MATCHING};
 use sim_core::context::Kinds;
 use sim_core::outcome::EXPECTED;
-use sim_core::{Effect, Invariant, NodeId, Nodes, Service, Step, Violation};
+use sim_core::{Effect, Invariant, NodeId, Nodes, Service, Step, Violation, because};
 use smallvec::SmallVec;
 use std::collections::VecDeque;
 
@@ -43,6 +43,10 @@ impl<S: Service> Invariant<Raft<S>> for LeaderAppendOnly {
             && before.last >= log.base()
             && log.chain_at(before.last) != Some(before.chain)
         {
+            because(move |past| {
+                premises::election(past, term);
+                past.now(format!("changes its log up to entry {}, and still leads", before.last));
+            });
             let why = format!(
                 "{}, leader of term {term}, changed or deleted entries of its log up to entry {}",
                 step.node, before.last
@@ -72,6 +76,8 @@ struct Written {
     term: Term,
     chain: u64,
     by: NodeId,
+    /// The number of the step, or 0 before the run.
+    step: u64,
 }
 
 /// Number of indices that are remembered, and of terms at each index.
@@ -119,7 +125,7 @@ impl LogMatching {
                 log.push(start::entry(term));
                 self.observe(
                     index,
-                    Written { term, chain: log.chain_at(index).unwrap_or_default(), by },
+                    Written { term, chain: log.chain_at(index).unwrap_or_default(), by, step: 0 },
                 );
             }
         }
@@ -131,9 +137,16 @@ impl LogMatching {
         (index, term, chain): (Index, Term, u64),
         step: &Step<'_, Raft<S>>,
     ) -> Result<(), Violation> {
-        let Some(old) = self.observe(index, Written { term, chain, by: step.node }) else {
+        let Some(old) =
+            self.observe(index, Written { term, chain, by: step.node, step: step.number })
+        else {
             return Ok(());
         };
+        because(move |past| {
+            past.step(old.step, format!("has an entry of term {} at index {index}", old.term));
+            let before = if old.term == term { "other entries" } else { "the same entries" };
+            past.now(format!("has one of term {term} there, in a log with {before}"));
+        });
         let actual = if old.term == term { "other entries" } else { "the same entries" };
         let why = format!(
             "{} has an entry of term {term} at index {index}, but its log up to there differs from another log with \

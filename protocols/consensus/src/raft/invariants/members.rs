@@ -3,12 +3,13 @@
 use super::super::config::Changes;
 use super::super::log::{Index, Payload};
 use super::super::members::Membership;
+use super::super::message::Message;
 use super::super::{Raft, Role};
-use super::PerMachine;
+use super::{PerMachine, premises};
 use crate::quorums::Quorum;
 use crate::raft::promises::CONFIGURATION_SAFETY;
 use sim_core::context::Kinds;
-use sim_core::{Fact, Invariant, NodeSet, Nodes, Service, Step, Violation};
+use sim_core::{Fact, Invariant, NodeSet, Nodes, Service, Step, Violation, because};
 
 /// Any two quorums that could decide have a server in common, even if they belong to different configurations. In
 /// addition:
@@ -69,6 +70,10 @@ impl ConfigurationSafety {
             None => index <= raft.log().base(),
         };
         (!is_logged).then(|| {
+            because(move |past| {
+                premises::entry::<S>(past, past.node(), index, "");
+                past.now(format!("uses the voters {members}, which that entry does not have"));
+            });
             format!("uses the voters {members} of entry {index}, but its log has other ones")
         })
     }
@@ -89,6 +94,10 @@ impl ConfigurationSafety {
         let committed = raft.commit_index();
         let open = raft.members().before_newest().map(|(open, _)| open);
         if let Some(open) = open.filter(|open| *open > committed) {
+            because(move |past| {
+                premises::entry::<S>(past, past.node(), open, ", which changes the voters");
+                past.now(format!("appends the next change, with the commit index {committed}"));
+            });
             return Some(format!(
                 "appended the voters {members} as entry {index}, but the change in entry {open} was not committed yet"
             ));
@@ -98,6 +107,11 @@ impl ConfigurationSafety {
         let may_change = raft.config().changes == Changes::Joint
             || raft.log().term_at(committed).is_none_or(|term| term == raft.term());
         (!may_change).then(|| {
+            let term = raft.term();
+            because(move |past| {
+                premises::election(past, term);
+                past.now("changes the voters before it has committed an entry of that term");
+            });
             format!(
                 "appended the voters {members} as entry {index}, but had not committed an entry of its term {} yet",
                 raft.term()
@@ -150,6 +164,27 @@ impl<S: Service> Invariant<Raft<S>> for ConfigurationSafety {
             if let Some(rival_quorum) = Could::decide(rival, nodes)
                 && own_quorum.apart_from(&rival_quorum)
             {
+                let (other, (other_index, _)) = (nodes.identity(machine), rival.members().newest());
+                let (ours, theirs) = (own_quorum.members, rival_quorum.members);
+                because(move |past| {
+                    let snapshots = past.received(|message: &Message<S>| {
+                        matches!(message, Message::InstallSnapshot { .. })
+                    });
+                    snapshots.by(other).last("gets a snapshot");
+                    premises::entry::<S>(
+                        past,
+                        other,
+                        other_index,
+                        &format!(", with the voters {theirs}"),
+                    );
+                    premises::entry::<S>(
+                        past,
+                        past.node(),
+                        index,
+                        &format!(", with the voters {ours}"),
+                    );
+                    past.now(format!("could decide without any server that {other} needs"));
+                });
                 return violation(format!(
                     "could decide with the voters {}, and {} with the voters {}, without a common server",
                     own_quorum.members,

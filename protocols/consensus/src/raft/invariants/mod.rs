@@ -10,6 +10,7 @@ mod elections;
 mod leases;
 mod logs;
 mod members;
+mod premises;
 mod reads;
 mod stickiness;
 mod succession;

@@ -7,8 +7,8 @@ use super::PerMachine;
 use crate::raft::promises::READ_CONFIRMATION;
 use sim_core::context::Target;
 use sim_core::{
-    Answer, Cause, Effect, Fact, Invariant, NodeId, NodeSet, Nodes, ReadPath, RequestId, Service,
-    Step, Violation,
+    Answer, Cause, Effect, Fact, Invariant, NodeId, NodeSet, Nodes, Past, ReadPath, RequestId,
+    Service, Step, Violation, because,
 };
 use smallvec::SmallVec;
 
@@ -41,6 +41,15 @@ struct Leading {
 enum Reader {
     Client(RequestId),
     Follower(NodeId, u64),
+}
+
+/// Cites the start of a round by the server of the violating step.
+fn cite_round<S: Service>(past: &Past, term: Term, round: u64) {
+    let is_of_round = |message: &Message<S>| match message {
+        Message::AppendEntries(append) => (append.term, append.round) == (term, round),
+        _ => false,
+    };
+    past.sent(is_of_round).by(past.node()).first(format!("starts heartbeat round {round}"));
 }
 
 impl Leading {
@@ -90,7 +99,16 @@ impl Leading {
         let is_enough = counted
             .any(|(_, members)| members.has_quorum(raft.config().quorums().commit(), answered));
         (!is_enough).then(|| {
-            let members = raft.members().newest().1;
+            let (term, members) = (self.term, raft.members().newest().1);
+            because(move |past| {
+                cite_round::<S>(past, term, round);
+                let answers = |message: &Message<S>| match *message {
+                    Message::Appended { term: its, round: last, .. } => its == term && last >= round,
+                    _ => false,
+                };
+                past.sent(answers).with(me).each_node(format!("answers round {round}"));
+                past.now("counts the round as confirmed with only these answers");
+            });
             format!(
                 "{me} counts heartbeat round {round} as confirmed, but only {answered} have answered; \
                  the voters are {members}"
@@ -114,7 +132,7 @@ impl Leading {
                     to: Target::One(to),
                     message: Message::ReadIndexReply { ticket, .. },
                 } => {
-                    let problem = self.serve(Reader::Follower(*to, *ticket), step.node);
+                    let problem = self.serve::<S>(Reader::Follower(*to, *ticket), step.node);
                     first_problem = first_problem.or(problem);
                 }
                 Effect::Claim(claim) => {
@@ -122,7 +140,7 @@ impl Leading {
                 }
                 Effect::Reply { id, answer: Answer::Done(_) } if needs_round => {
                     needs_round = false;
-                    let problem = self.serve(Reader::Client(*id), step.node);
+                    let problem = self.serve::<S>(Reader::Client(*id), step.node);
                     first_problem = first_problem.or(problem);
                 }
                 Effect::Reply { id, .. } => self.forget(Reader::Client(*id)),
@@ -140,11 +158,23 @@ impl Leading {
     }
 
     /// Why a read was served too early.
-    fn serve(&mut self, reader: Reader, me: NodeId) -> Option<String> {
+    fn serve<S: Service>(&mut self, reader: Reader, me: NodeId) -> Option<String> {
         // A repeated request is served once per arrival, the oldest arrival first.
         let index = self.waiting.iter().position(|(waiting, _)| *waiting == reader)?;
         let (_, begun) = self.waiting.remove(index);
-        (self.confirmed <= begun).then(|| {
+        let (term, confirmed) = (self.term, self.confirmed);
+        (confirmed <= begun).then(|| {
+            because(move |past| {
+                cite_round::<S>(past, term, confirmed);
+                match reader {
+                    Reader::Client(id) => past.requested(id).by(me).last(format!("gets the read {id}")),
+                    Reader::Follower(from, _) => {
+                        let asks = |message: &Message<S>| matches!(message, Message::ReadIndex { .. });
+                        past.received(asks).by(me).with(from).last(format!("gets a read from {from}"));
+                    }
+                }
+                past.now("serves the read, although no later round is confirmed");
+            });
             format!(
                 "{me} served a read that arrived after the start of round {begun}, but only round {} was confirmed",
                 self.confirmed

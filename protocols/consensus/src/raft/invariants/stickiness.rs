@@ -3,11 +3,11 @@
 use super::super::log::Term;
 use super::super::message::{AppendResult, Message};
 use super::super::{Raft, Role};
-use super::{PerMachine, PreVoteFree};
+use super::{PerMachine, PreVoteFree, premises};
 use crate::raft::promises::{LEADER_STICKINESS, PRE_VOTE_FREE};
 use sim_core::context::Target;
 use sim_core::{
-    Cause, Effect, Invariant, NodeId, NodeSet, Nodes, Service, Span, Step, Time, Violation,
+    Cause, Effect, Invariant, NodeId, NodeSet, Nodes, Service, Span, Step, Time, Violation, because,
 };
 
 /// With `pre-vote` and `check-quorum`, servers that were cut off or removed do not disturb a healthy leader. Five rules
@@ -92,6 +92,11 @@ impl Known {
         let is_few = |group: NodeSet| group.and(granted).len() < needed(group);
         members.groups().any(is_few).then(|| {
             let term = raft.term();
+            because(move |past| {
+                let grants = |message: &Message<S>| *message == Message::PreVoteReply { term, granted: true };
+                past.sent(grants).with(past.node()).each_node(format!("grants a pre-vote for term {term}"));
+                past.now("starts the election without a majority of pre-votes");
+            });
             format!("started an election for term {term} with pre-votes from {granted} only; the voters are {members}")
         })
     }
@@ -108,6 +113,16 @@ impl Known {
             && members.has_quorum(raft.config().quorums().commit(), recent))
         .then(|| {
             let term = raft.term();
+            because(move |past| {
+                premises::election(past, term);
+                for server in recent.iter().filter(|server| *server != me) {
+                    let answers = past.received(|message: &Message<S>| {
+                        matches!(message, Message::Appended { .. })
+                    });
+                    answers.by(me).with(server).last(format!("hears from {server}"));
+                }
+                past.now("steps down, although a quorum has answered in time");
+            });
             format!(
                 "gave up term {term}, although {recent} answered in time; the voters are {members}"
             )
@@ -190,7 +205,18 @@ impl LeaderStickiness {
             known.gives_up(raft, step.node, now)
         } else if is_asked_to_vote && known.has_leader(now, raft.config().election_timeout.from) {
             let leader = if known.leads { "leads" } else { "hears from a leader" };
-            known.lets_in(raft, step).map(|why| format!("{why}, although it {leader}"))
+            let (leads, term) = (known.leads, known.term);
+            known.lets_in(raft, step).map(|why| {
+                because(move |past| {
+                    if leads {
+                        premises::election(past, term);
+                    } else {
+                        premises::contact::<S>(past);
+                    }
+                    past.now(format!("supports a candidate, although it {leader}"));
+                });
+                format!("{why}, although it {leader}")
+            })
         } else {
             None
         };

@@ -2,9 +2,9 @@
 
 use super::super::message::Timer;
 use super::super::{Raft, Role};
-use super::PerMachine;
+use super::{PerMachine, premises};
 use crate::raft::promises::{BOUNDED_WAIT, CONFIGURATION_SAFETY};
-use sim_core::{Cause, Effect, Invariant, NodeId, Nodes, Service, Step, Violation};
+use sim_core::{Cause, Effect, Invariant, NodeId, Nodes, Service, Step, Violation, because};
 
 /// A server stands for election if and only if the cluster may need it. This includes a server whose removal is in
 /// its log but not committed yet (thesis, section 4.2.2).
@@ -62,7 +62,13 @@ fn wrong_candidacy<S: Service>(raft: &Raft<S>, me: NodeId) -> Option<String> {
     if is_needed == (raft.role() != Role::Follower) {
         return None;
     }
-    let members = raft.members().newest().1;
+    let (index, members) = raft.members().newest();
+    let committed = raft.commit_index();
+    because(move |past| {
+        premises::entry::<S>(past, me, index, &format!(", with the voters {members}"));
+        let reaction = if is_needed { "does not stand" } else { "stands" };
+        past.now(format!("{reaction} for election, with the commit index {committed}"));
+    });
     Some(match is_needed {
         true => format!(
             "{me} did not stand for election, although it does not know that its removal is committed; the voters \

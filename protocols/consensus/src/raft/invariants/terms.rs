@@ -3,10 +3,12 @@
 use super::super::log::{Index, Term};
 use super::super::message::{AppendResult, Message};
 use super::super::{Raft, Role};
-use super::PerMachine;
+use super::{PerMachine, premises};
 use crate::raft::promises::{MONOTONICITY, PRE_VOTE_FREE, STALE_REJECTION};
 use sim_core::context::{Kinds, Target};
-use sim_core::{Cause, Effect, Invariant, NodeId, NodeSet, Nodes, Service, Step, Violation};
+use sim_core::{
+    Cause, Effect, Invariant, NodeId, NodeSet, Nodes, Past, Service, Step, Violation, because,
+};
 
 /// Terms never decrease and each term has one vote. This also holds across restarts, as far as other servers have
 /// received the term or the vote. A server also keeps the log entries that it has acknowledged to the leader of its
@@ -27,6 +29,8 @@ struct Known {
     commit: Index,
     applied: Index,
     snapshot: Index,
+    /// The number of the last step that has changed its term, its commit index or its snapshot.
+    since: u64,
     /// The term in which it leads, if it leads. The match indices below belong to this term.
     leads_in: Option<Term>,
     matched: Vec<Index>,
@@ -39,7 +43,12 @@ struct Known {
 
 impl Known {
     /// Remembers the state of the server after its step.
-    fn remember<S: Service>(&mut self, raft: &Raft<S>) {
+    fn remember<S: Service>(&mut self, raft: &Raft<S>, step: u64) {
+        if (self.term, self.commit, self.snapshot)
+            != (raft.term(), raft.commit_index(), raft.snapshot_index())
+        {
+            self.since = step;
+        }
         self.term = raft.term();
         self.voted_for = raft.voted_for();
         self.commit = raft.commit_index();
@@ -63,6 +72,13 @@ impl Known {
         let term = raft.term();
         let sent_term = self.sent_term;
         if term < sent_term {
+            because(move |past| {
+                let sends = past.sent(|message: &Message<S>| {
+                    is_binding(message) && message.term() == sent_term
+                });
+                sends.by(past.node()).first(format!("sends a message in term {sent_term}"));
+                past.now(format!("restarts in term {term}"));
+            });
             return Some(format!(
                 "restarted in term {term}, but had already sent messages in term {sent_term}"
             ));
@@ -71,8 +87,13 @@ impl Known {
             return Some(format!("restarted and {}", self.lost_entries(raft)));
         }
         let vote = (term == sent_term).then_some(self.sent_vote).flatten()?;
-        (raft.voted_for() != Some(vote))
-            .then(|| format!("restarted and lost its vote for {vote} in term {term}"))
+        (raft.voted_for() != Some(vote)).then(|| {
+            because(move |past| {
+                cite_vote::<S>(past, term, vote);
+                past.now("restarts without that vote");
+            });
+            format!("restarted and lost its vote for {vote} in term {term}")
+        })
     }
 
     /// Whether the log lacks entries that only another leader could have replaced.
@@ -85,6 +106,12 @@ impl Known {
     fn lost_entries<S: Service>(&self, raft: &Raft<S>) -> String {
         let (term, last) = self.acknowledged;
         let first = raft.log().last_index() + 1;
+        because(move |past| {
+            let sends =
+                past.sent(|message: &Message<S>| (message.term(), stored(message)) == (term, last));
+            sends.by(past.node()).first(format!("acknowledges its log up to entry {last}"));
+            past.now(format!("has only the entries up to {}", first - 1));
+        });
         format!(
             "lost the log entries from {first} to {last}, which it had acknowledged in term {term}"
         )
@@ -110,12 +137,24 @@ impl Known {
 
     #[cold]
     fn decreased<S: Service>(&self, raft: &Raft<S>) -> Option<String> {
-        let went_back = |counter: &str, before: u64, now: u64| {
-            (now < before).then(|| format!("went back from {counter} {before} to {now}"))
+        let went_back = |counter: &'static str, before: u64, now: u64| {
+            (now < before).then(|| {
+                let since = self.since;
+                because(move |past| {
+                    past.step(since, format!("has the {counter} {before}"));
+                    past.now(format!("goes back to {counter} {now}"));
+                });
+                format!("went back from {counter} {before} to {now}")
+            })
         };
         let lost_vote = || {
             let vote = self.voted_for.filter(|vote| raft.voted_for() != Some(*vote))?;
             let now = raft.voted_for().map_or("no server".to_string(), |now| now.to_string());
+            let term = self.term;
+            because(move |past| {
+                cite_vote::<S>(past, term, vote);
+                past.now("changes that vote in the same term");
+            });
             Some(format!("changed its vote in term {} from {vote} to {now}", self.term))
         };
         went_back("term", self.term, raft.term())
@@ -211,12 +250,7 @@ impl Known {
 
     /// Records what a sent message commits the server to: its stored entries, its term and its vote.
     fn note_sent<S: Service>(&mut self, message: &Message<S>, to: Option<NodeId>, me: NodeId) {
-        let stored = match message {
-            Message::Appended { outcome: AppendResult::Matched(index), .. } => Some(*index),
-            Message::Installed { last_index, wanted: None, .. } => Some(*last_index),
-            _ => None,
-        };
-        self.acknowledged = self.acknowledged.max((message.term(), stored.unwrap_or(0)));
+        self.acknowledged = self.acknowledged.max((message.term(), stored(message)));
 
         // A Pre-Vote mentions a term that the server has not entered.
         let vote = match message {
@@ -231,6 +265,31 @@ impl Known {
             self.sent_vote = self.sent_vote.or(vote);
         }
     }
+}
+
+/// The last entry that a message acknowledges to a leader, or 0.
+#[inline]
+fn stored<S: Service>(message: &Message<S>) -> Index {
+    match *message {
+        Message::Appended { outcome: AppendResult::Matched(index), .. } => index,
+        Message::Installed { last_index, wanted: None, .. } => last_index,
+        _ => 0,
+    }
+}
+
+/// Whether the sender of a message has entered the message's term.
+fn is_binding<S: Service>(message: &Message<S>) -> bool {
+    !matches!(message, Message::PreVote(_) | Message::PreVoteReply { .. })
+}
+
+/// Cites the vote of the server that takes the violating step.
+fn cite_vote<S: Service>(past: &Past, term: Term, candidate: NodeId) {
+    let votes = past.sent(|message: &Message<S>| {
+        let is_vote =
+            matches!(message, Message::Vote { granted: true, .. } | Message::RequestVote(_));
+        is_vote && message.term() == term
+    });
+    votes.by(past.node()).first(format!("votes for {candidate} in term {term}"));
 }
 
 /// Whether a message is valid only in its term. The papers' figures do not cover the messages about reads.
@@ -281,10 +340,19 @@ impl<S: Service> Invariant<Raft<S>> for Monotonicity {
                 if message.term() < known.term
                     && let Some(reaction) = known.check_old_message(nodes, step, match_indices)
                 {
-                    stale = Some((message, reaction));
+                    stale = Some((*from, message, reaction));
                 }
                 let lower_match = match match_indices {
                     Some((before, now)) if now < before => {
+                        let from = *from;
+                        because(move |past| {
+                            let sends = past.sent(|message: &Message<S>| stored(message) == before);
+                            sends
+                                .by(from)
+                                .with(past.node())
+                                .first(format!("acknowledges its log up to entry {before}"));
+                            past.now(format!("lowers the match index of {from} to {now}"));
+                        });
                         Some(format!("went back from match index {before} to {now} for {from}"))
                     }
                     _ => None,
@@ -296,7 +364,7 @@ impl<S: Service> Invariant<Raft<S>> for Monotonicity {
 
         // Remember the new state and the sent messages, even if the step is a violation.
         let term = known.term;
-        known.remember(raft);
+        known.remember(raft, step.number);
         known.note_all_sent(step);
 
         // Report a decrease first, then a reaction to an old message.
@@ -305,9 +373,16 @@ impl<S: Service> Invariant<Raft<S>> for Monotonicity {
             return Err(MONOTONICITY.violation(why));
         }
 
-        let Some((message, reaction)) = stale else { return Ok(()) };
+        let Some((from, message, reaction)) = stale else { return Ok(()) };
         let kind = Message::<S>::KINDS[message.kind()];
         let old = message.term();
+        let copy = (*message).clone();
+        because(move |past| {
+            let sends = past.sent(|message: &Message<S>| *message == copy);
+            sends.by(from).with(past.node()).last(format!("sends {kind} in term {old}"));
+            premises::term::<S>(past, term);
+            past.now(format!("does not treat that {kind} as outdated"));
+        });
         let why = format!(
             "{} received {kind} of old term {old} in term {term}, and {reaction}",
             step.node

@@ -3,7 +3,7 @@
 use super::history::SagaHistories;
 use crate::saga::{Locks, Saga, Sagas};
 use sim_core::fact::Number;
-use sim_core::{Fact, NodeId, VecMap};
+use sim_core::{Fact, NodeId, VecMap, because};
 
 /// A row: its service, and its key there.
 type Place = (u32, u64);
@@ -62,6 +62,15 @@ impl MarksExclude {
                 Self::place(histories, process.layout().services, transaction, step)
             && let Some(other) = self.change(histories, place, transaction, step)
         {
+            because(move |past| {
+                let locks = past.claimed(
+                    |fact| matches!(*fact, Fact::Does { transaction, .. } if transaction == other),
+                );
+                locks
+                    .by(node)
+                    .each_node(format!("works for saga {}, which does not end", Number(other)));
+                past.now(format!("changes data of that saga for saga {}", Number(transaction)));
+            });
             let saga = Number(transaction);
             let other = Number(other);
             return Err(format!(

@@ -9,6 +9,7 @@ mod history;
 mod marks;
 mod messages;
 mod per_key;
+mod premises;
 mod rows;
 mod rules;
 mod truthful;
@@ -100,7 +101,7 @@ impl<S: Sagas> Invariants<S> {
         let node = step.node;
         let histories = &mut self.histories;
         let is_new = histories
-            .observe(nodes, step, fact, |history| rules::judge(history, node, fact, report));
+            .observe(nodes, step, fact, |history| rules::judge::<S>(history, node, fact, report));
         self.messages.claim(nodes, step, fact, is_new);
 
         if is_new && let Some(process) = nodes.process(step.machine) {

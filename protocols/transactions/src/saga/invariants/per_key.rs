@@ -4,7 +4,9 @@
 use crate::saga::promises::ORDER_PER_KEY;
 use crate::saga::{Message, Saga, Sagas};
 use sim_core::context::Target;
-use sim_core::{Cause, Claim, Effect, Fact, Invariant, NodeId, Nodes, Step, VecMap, Violation};
+use sim_core::{
+    Cause, Claim, Effect, Fact, Invariant, NodeId, Nodes, Step, VecMap, Violation, because,
+};
 use std::collections::BTreeSet;
 
 /// An event, identified by its sender and its number there.
@@ -21,7 +23,12 @@ pub(crate) struct OrderPerKey {
 }
 
 impl OrderPerKey {
-    fn acknowledge(&mut self, node: NodeId, from: NodeId, number: u64) -> Result<(), String> {
+    fn acknowledge<S: Sagas>(
+        &mut self,
+        node: NodeId,
+        from: NodeId,
+        number: u64,
+    ) -> Result<(), String> {
         let place = (from, number);
         let Some(key) = self.items.get_mut(&place).and_then(Option::take) else { return Ok(()) };
         if self.dead.contains(&place) {
@@ -29,6 +36,15 @@ impl OrderPerKey {
         }
         let newest = self.newest.entry((from, node, key)).or_default();
         if *newest > number {
+            let newest = *newest;
+            because(move |past| {
+                let acknowledgements = past.sent(|message: &Message<S>| matches!(*message, Message::Ack { number } if number == newest));
+                acknowledgements
+                    .by(node)
+                    .with(from)
+                    .first(format!("handles event {newest} of {from}"));
+                past.now(format!("handles the earlier event {number} about the same item"));
+            });
             return Err(format!(
                 "{node} handled event {number} of {from} after the later event {newest} about the \
                  same item"
@@ -55,7 +71,7 @@ impl<S: Sagas> Invariant<Saga<S>> for OrderPerKey {
                     self.dead.insert((step.node, *local));
                 }
                 Effect::Send { to: Target::One(to), message: Message::Ack { number } } => {
-                    result = result.and(self.acknowledge(step.node, *to, *number));
+                    result = result.and(self.acknowledge::<S>(step.node, *to, *number));
                 }
                 _ => {}
             }

@@ -1,10 +1,12 @@
 //! The rules for a single saga, checked against its history.
 
 use super::history::SagaHistory;
+use super::premises;
+use crate::saga::Sagas;
 use crate::saga::promises::{
     NO_RETURN_PAST_PIVOT, REVERSE_ORDER, SAGA_ATOMICITY, STEPS_ONCE, UNDO_WHAT_WAS_DONE,
 };
-use sim_core::{Fact, NodeId, Property, Violation};
+use sim_core::{Fact, NodeId, Property, Violation, because};
 
 /// A property of a single saga.
 trait Rule {
@@ -12,18 +14,28 @@ trait Rule {
     const PROPERTY: Property;
 
     /// Whether a new fact is allowed after the saga's history so far.
-    fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String>;
+    fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), Wrong>;
+}
+
+/// A violation of a rule, and the step of the saga whose history it rests on.
+struct Wrong {
+    step: u32,
+    why: String,
+}
+
+fn wrong(step: u32, why: String) -> Result<(), Wrong> {
+    Err(Wrong { step, why })
 }
 
 /// Checks a new fact by all rules.
-pub(crate) fn judge(
+pub(crate) fn judge<S: Sagas>(
     history: &SagaHistory,
     node: NodeId,
     fact: &Fact,
     report: &mut dyn FnMut(Violation),
 ) {
-    fn by<R: Rule>(history: &SagaHistory, node: NodeId, fact: &Fact) -> Option<Violation> {
-        R::judge(history, node, fact).err().map(|why| R::PROPERTY.violation(why))
+    fn by<R: Rule>(history: &SagaHistory, node: NodeId, fact: &Fact) -> Option<(Property, Wrong)> {
+        R::judge(history, node, fact).err().map(|wrong| (R::PROPERTY, wrong))
     }
     let rules = [
         by::<Atomicity>,
@@ -32,7 +44,16 @@ pub(crate) fn judge(
         by::<ReverseOrder>,
         by::<NoReturn>,
     ];
-    rules.iter().filter_map(|rule| rule(history, node, fact)).for_each(report);
+    for (property, Wrong { step, why }) in rules.iter().filter_map(|rule| rule(history, node, fact))
+    {
+        let (saga, fact) = (history.saga, *fact);
+        because(move |past| {
+            premises::step(past, saga, step);
+            premises::keys::<S>(past, saga, step);
+            past.now(premises::words(&fact).unwrap_or_default());
+        });
+        report(property.violation(why));
+    }
 }
 
 /// S1: a saga ends either with all steps done or with every completed step undone. Nothing changes after its
@@ -43,38 +64,44 @@ impl Rule for Atomicity {
     const PROPERTY: Property = SAGA_ATOMICITY;
 
     /// Checks that a saga ends with all steps done or all undone, and does not change afterwards.
-    fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String> {
+    fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), Wrong> {
         let name = history.name();
         match (*fact, history.ended) {
             // At its end, a saga has done all its steps, or has undone all that need it.
             (Fact::Concludes { commits: true, .. }, _) => {
                 match history.each().find(|step| !history.is_effective(*step)) {
-                    Some(step) => Err(format!(
-                        "saga {name} completed, but {} is not done",
-                        history.step(step)
-                    )),
+                    Some(step) => wrong(
+                        step,
+                        format!("saga {name} completed, but {} is not done", history.step(step)),
+                    ),
                     None => Ok(()),
                 }
             }
             (Fact::Concludes { commits: false, .. }, _) => {
                 match history.each().find(|step| history.needs_undoing(*step)) {
-                    Some(step) => Err(format!(
-                        "saga {name} was undone, but {} is still done",
-                        history.step(step)
-                    )),
+                    Some(step) => wrong(
+                        step,
+                        format!("saga {name} was undone, but {} is still done", history.step(step)),
+                    ),
                     None => Ok(()),
                 }
             }
 
             // After its end, nothing changes.
-            (Fact::Does { step, .. }, Some(_)) => Err(format!(
-                "{node} did {} of saga {name}, which had already ended",
-                history.step(step)
-            )),
-            (Fact::Undoes { step, .. }, Some(_)) => Err(format!(
-                "{node} undid {} of saga {name}, which had already ended",
-                history.step(step)
-            )),
+            (Fact::Does { step, .. }, Some(_)) => wrong(
+                step,
+                format!(
+                    "{node} did {} of saga {name}, which had already ended",
+                    history.step(step)
+                ),
+            ),
+            (Fact::Undoes { step, .. }, Some(_)) => wrong(
+                step,
+                format!(
+                    "{node} undid {} of saga {name}, which had already ended",
+                    history.step(step)
+                ),
+            ),
             _ => Ok(()),
         }
     }
@@ -86,15 +113,17 @@ struct StepsOnce;
 impl Rule for StepsOnce {
     const PROPERTY: Property = STEPS_ONCE;
 
-    fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String> {
+    fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), Wrong> {
         let name = history.name();
         match *fact {
-            Fact::Does { step, .. } if history.was_done(step) => {
-                Err(format!("{node} did {} of saga {name} a second time", history.step(step)))
-            }
-            Fact::Undoes { step, .. } if history.was_undone(step) => {
-                Err(format!("{node} undid {} of saga {name} a second time", history.step(step)))
-            }
+            Fact::Does { step, .. } if history.was_done(step) => wrong(
+                step,
+                format!("{node} did {} of saga {name} a second time", history.step(step)),
+            ),
+            Fact::Undoes { step, .. } if history.was_undone(step) => wrong(
+                step,
+                format!("{node} undid {} of saga {name} a second time", history.step(step)),
+            ),
             _ => Ok(()),
         }
     }
@@ -106,18 +135,21 @@ struct UndoWhatWasDone;
 impl Rule for UndoWhatWasDone {
     const PROPERTY: Property = UNDO_WHAT_WAS_DONE;
 
-    fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String> {
+    fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), Wrong> {
         let name = history.name();
         match *fact {
-            Fact::Undoes { step, .. } if !history.was_done(step) => {
-                Err(format!("{node} undid step {step} of saga {name}, which was never done"))
-            }
-            Fact::Does { step, .. } if history.was_undone(step) => {
-                Err(format!("{node} did step {step} of saga {name}, which had already been undone"))
-            }
-            Fact::Does { step, .. } if history.was_declined(step) => Err(format!(
-                "{node} did step {step} of saga {name}, which had already been declined"
-            )),
+            Fact::Undoes { step, .. } if !history.was_done(step) => wrong(
+                step,
+                format!("{node} undid step {step} of saga {name}, which was never done"),
+            ),
+            Fact::Does { step, .. } if history.was_undone(step) => wrong(
+                step,
+                format!("{node} did step {step} of saga {name}, which had already been undone"),
+            ),
+            Fact::Does { step, .. } if history.was_declined(step) => wrong(
+                step,
+                format!("{node} did step {step} of saga {name}, which had already been declined"),
+            ),
             _ => Ok(()),
         }
     }
@@ -130,7 +162,7 @@ impl Rule for ReverseOrder {
     const PROPERTY: Property = REVERSE_ORDER;
 
     /// Checks that steps are done in their order, and undone in the reverse order.
-    fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String> {
+    fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), Wrong> {
         let name = history.name();
         match *fact {
             // A step needs those before it to be in effect.
@@ -142,7 +174,7 @@ impl Rule for ReverseOrder {
                 } else {
                     format!("before step {before} was done")
                 };
-                Err(format!("{node} did step {step} of saga {name} {when}"))
+                wrong(before, format!("{node} did step {step} of saga {name} {when}"))
             }
 
             // A compensation needs all later steps to be undone.
@@ -152,10 +184,13 @@ impl Rule for ReverseOrder {
                     .rev()
                     .find(|later| *later > step && history.needs_undoing(*later));
                 match later {
-                    Some(later) => Err(format!(
-                        "{node} undid step {step} of saga {name} before the later step {later} was \
+                    Some(later) => wrong(
+                        later,
+                        format!(
+                            "{node} undid step {step} of saga {name} before the later step {later} was \
                          undone"
-                    )),
+                        ),
+                    ),
                     None => Ok(()),
                 }
             }
@@ -170,19 +205,25 @@ struct NoReturn;
 impl Rule for NoReturn {
     const PROPERTY: Property = NO_RETURN_PAST_PIVOT;
 
-    fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String> {
+    fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), Wrong> {
         let name = history.name();
         let point = history.point;
         match *fact {
             _ if history.can_undo_all() => Ok(()),
-            Fact::Undoes { step, .. } if history.was_done(point) => Err(format!(
-                "{node} undid step {step} of saga {name} after its pivot, step {point}, was done"
-            )),
+            Fact::Undoes { step, .. } if history.was_done(point) => wrong(
+                point,
+                format!(
+                    "{node} undid step {step} of saga {name} after its pivot, step {point}, was done"
+                ),
+            ),
             Fact::Does { step, .. } if step == point => {
                 match history.each().find(|step| history.was_undone(*step)) {
-                    Some(undone) => Err(format!(
-                        "{node} did the pivot of saga {name} after step {undone} was undone"
-                    )),
+                    Some(undone) => wrong(
+                        undone,
+                        format!(
+                            "{node} did the pivot of saga {name} after step {undone} was undone"
+                        ),
+                    ),
                     None => Ok(()),
                 }
             }

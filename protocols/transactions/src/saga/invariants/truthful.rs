@@ -2,7 +2,7 @@
 
 use super::history::SagaHistories;
 use crate::saga::Sagas;
-use sim_core::Fact;
+use sim_core::{Fact, because};
 use std::collections::BTreeMap;
 
 /// Stores the outcomes that clients received.
@@ -48,6 +48,14 @@ impl TruthfulOutcomes {
         if steps_agree && end_agrees {
             return Ok(());
         }
+        let differs = |step: &u32| {
+            if completed { !history.is_effective(*step) } else { history.needs_undoing(*step) }
+        };
+        let step = history.each().find(differs).unwrap_or_default();
+        because(move |past| {
+            super::premises::step(past, saga, step);
+            past.now(format!("tells the client that the saga is {}", words(completed)));
+        });
         Err(format!(
             "a client received the outcome \"{}\" for saga {}, which is wrong",
             words(completed),

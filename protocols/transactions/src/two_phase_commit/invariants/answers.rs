@@ -4,11 +4,13 @@
 use super::super::message::{Message, Record, Tx};
 use super::super::show::outcome;
 use super::super::{COORDINATOR, TwoPhaseCommit};
-use super::{Nodes, Past, Step};
+use super::{Nodes, Past, Step, premises};
 use crate::two_phase_commit::promises::{NEVER_ALONE, PRESUMPTION, RUNS_ONCE, TOLD_THE_TRUTH};
 use checkers::model::bank::{BankReply, Step as Work};
 use sim_core::context::{Kinds, Target};
-use sim_core::{Answer, Cause, Effect, Fact, Invariant, NodeId, RequestId, VecSet, Violation};
+use sim_core::{
+    Answer, Cause, Effect, Fact, Invariant, NodeId, RequestId, VecSet, Violation, because,
+};
 use std::collections::BTreeMap;
 
 /// All participants that are in doubt about a transaction get the same answer, from the coordinator or from
@@ -28,6 +30,14 @@ impl Presumption {
         }
         let now = outcome(commits);
         let before = outcome(first);
+        because(move |past| {
+            let reports = past.sent(|message: &Message| {
+                *message == Message::Decision { tx, commits: first }
+                    || *message == Message::PeerAnswer { tx, commits: Some(first) }
+            });
+            reports.by(other).first(format!("tells a participant to {before} transaction {tx:?}"));
+            past.now(format!("tells a participant in doubt to {now} it"));
+        });
         let why = format!(
             "{by} reported the outcome \"{now}\" for transaction {tx:?}, but {other} had reported \
              \"{before}\""
@@ -116,6 +126,10 @@ impl ToldTheTruth {
         }
 
         if fate.denied {
+            because(move |past| {
+                past.answered(id).first(format!("answers that request {id} has failed"));
+                past.now(format!("commits transaction {tx:?} for that request"));
+            });
             let why = format!(
                 "transaction {tx:?} committed for request {id}, whose client had already received \
                  a failure answer"
@@ -125,6 +139,10 @@ impl ToldTheTruth {
 
         match fate.done.replace(tx) {
             Some(other) if other != tx => {
+                because(move |past| {
+                    premises::decision(past, other, true);
+                    past.now(format!("commits transaction {tx:?} for the same request, {id}"));
+                });
                 let why = format!(
                     "transaction {tx:?} executed request {id}, which transaction {other:?} had \
                      already executed"
@@ -145,6 +163,10 @@ impl ToldTheTruth {
             true if fate.denied && fate.done.is_none() => ("failure", "committed"),
             _ => return Ok(()),
         };
+        because(move |past| {
+            past.answered(id).first(format!("reports {told} for request {id}"));
+            past.now(format!("decides to {} its transaction {tx:?}", outcome(commits)));
+        });
         let why = format!(
             "the client of request {id} had received a {told} answer, but {node} {did} transaction {tx:?}, \
              which was to execute the request"
@@ -182,12 +204,20 @@ impl ToldTheTruth {
 
         // A failure must not follow an execution, and a success needs a commit.
         if is_failure && let Some(tx) = fate.done {
+            because(move |past| {
+                premises::decision(past, tx, true);
+                past.now(format!("answers that its request {id} has failed"));
+            });
             return Err(TOLD_THE_TRUTH.violation(format!(
                 "the client of request {id} received a failure answer, but transaction {tx:?} \
                  had executed the request"
             )));
         }
         if !is_failure && !fate.committed {
+            because(move |past| {
+                past.requested(id).last(format!("gets request {id}"));
+                past.now("answers with a success before any commit is on its disk");
+            });
             return Err(TOLD_THE_TRUTH.violation(format!(
                 "the client of request {id} received a success answer, but no transaction had \
                  committed for the request"
@@ -276,6 +306,10 @@ impl NeverAlone {
         if self.received.has_forgotten(tx) || self.received.0.get(&tx).is_some_and(has_received) {
             return Ok(());
         }
+        because(move |past| {
+            premises::doubt(past, node, tx);
+            past.now(format!("decides to {} it without an answer that says so", outcome(commits)));
+        });
         let why = format!("{node} decided on its own to {} transaction {tx:?}", outcome(commits));
         Err(NEVER_ALONE.violation(why))
     }

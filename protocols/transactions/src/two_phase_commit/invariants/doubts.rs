@@ -4,11 +4,11 @@
 use super::super::TwoPhaseCommit;
 use super::super::message::{Record, Tx, Write};
 use super::super::participant::locked_by;
-use super::{Nodes, Step};
+use super::{Nodes, Step, premises};
 use crate::two_phase_commit::promises::IN_DOUBT_LOCKS;
 use checkers::model::bank::Item;
 use sim_core::context::Kinds;
-use sim_core::{Fact, Invariant, Machine, VecMap, VecSet, Violation};
+use sim_core::{Fact, Invariant, Machine, VecMap, VecSet, Violation, because};
 
 /// The items of each transaction in doubt, by machine, as its log has them. Crashes do not change them.
 #[derive(Clone, Debug, Default)]
@@ -31,6 +31,12 @@ impl InDoubtLocks {
         };
         let found = items.find_map(|item| taken(item).map(|other| (*item, other)));
         found.map_or(Ok(()), |(item, other)| {
+            because(move |past| {
+                premises::doubt(past, past.node(), other);
+                past.now(format!(
+                    "gives transaction {tx:?} a lock on {item}, which {other:?} writes"
+                ));
+            });
             Err(format!(
                 "gave transaction {tx:?} a lock on {item}, although transaction {other:?} is in \
                  doubt about it"

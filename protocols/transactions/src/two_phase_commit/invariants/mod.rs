@@ -16,7 +16,8 @@ pub mod answers;
 pub mod doubts;
 pub(super) mod durable;
 pub(super) mod duties;
-pub mod votes;
+pub mod premises;
+mod votes;
 pub mod write_ahead;
 
 use super::TwoPhaseCommit;

@@ -3,10 +3,10 @@
 
 use super::super::message::{Message, Tx, Vote};
 use super::super::{COORDINATOR, TwoPhaseCommit};
-use super::{Nodes, Past, Step};
+use super::{Nodes, Past, Step, premises};
 use crate::two_phase_commit::promises::{COMMIT_NEEDS_EVERY_YES, YES_OF_ALL_COMMITS};
 use sim_core::context::Target;
-use sim_core::{Cause, Effect, Fact, Invariant, NodeSet, VecSet, Violation};
+use sim_core::{Cause, Effect, Fact, Invariant, NodeSet, VecSet, Violation, because};
 
 /// The participants of a transaction and their votes.
 #[derive(Clone, Debug, Default)]
@@ -37,12 +37,23 @@ impl Votes {
         let silent = voting.works.iter().find(|node| !voting.consents.contains(*node));
         match (commits, silent) {
             (true, Some(node)) => {
+                because(move |past| {
+                    let work = past.sent(|message: &Message| matches!(*message, Message::Work { tx: its, .. } if its == tx));
+                    work.with(node)
+                        .first(format!("makes {node} a participant of transaction {tx:?}"));
+                    premises::consents(past, tx);
+                    past.now(format!("commits it without the vote of {node}"));
+                });
                 let why = format!(
                     "transaction {tx:?} committed, but its participant {node} had not voted yes"
                 );
                 Err(COMMIT_NEEDS_EVERY_YES.violation(why))
             }
             (false, _) if voting.works == voting.heard && !voting.works.is_empty() => {
+                because(move |past| {
+                    premises::consents(past, tx);
+                    past.now("has all these votes, and aborts it");
+                });
                 let why = format!(
                     "transaction {tx:?} aborted, although all participants had voted yes in time"
                 );

@@ -4,10 +4,10 @@
 use super::super::config::Variant;
 use super::super::message::{Message, Record, Tx, Vote};
 use super::super::{COORDINATOR, Coordinator, TwoPhaseCommit};
-use super::{Nodes, Past, Step, TRANSACTIONS};
+use super::{Nodes, Past, Step, TRANSACTIONS, premises};
 use crate::two_phase_commit::promises::{FORGOTTEN_WHEN_ALL_KNOW, WRITE_AHEAD};
 use sim_core::context::Kinds;
-use sim_core::{Claim, Effect, Fact, Invariant, NodeId, VecMap, Violation};
+use sim_core::{Claim, Effect, Fact, Invariant, NodeId, VecMap, Violation, because};
 use std::collections::BTreeSet;
 
 /// PREPARED is on disk before a yes vote, COMMIT before the decision is sent, the outcome before ACK, and
@@ -224,6 +224,12 @@ impl ForgottenWhenAllKnow {
             && outcome != presumed
             && let Some((participant, _)) = ends.doubts.iter().find(|(_, knows)| !**knows)
         {
+            let participant = *participant;
+            because(move |past| {
+                premises::doubt(past, participant, tx);
+                premises::decision(past, tx, outcome);
+                past.now(format!("forgets it, although {participant} has not learned the outcome"));
+            });
             let decision = super::super::show::outcome(outcome);
             let why = format!(
                 "{node} forgot the {decision} of transaction {tx:?} while {participant} was still in \

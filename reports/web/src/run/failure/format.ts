@@ -11,6 +11,8 @@ export interface Failure {
   lanes: number[];
   /** The role of each column, such as `participant`. It can be empty. */
   roles: string[];
+  /** The facts from which the violation follows, in the order of time. It can be empty. */
+  chain: Link[];
   steps: StoryStep[];
   arrows: Arrow[];
   /** The index of the step that violates the property; null if it fails after the last step, as at a deadline. */
@@ -23,6 +25,15 @@ export interface Failure {
   states: { title: string; rows: State[] };
   /** The other properties that failed, in the order to show. */
   others: { property: string; why: string }[];
+}
+
+/** A sentence of the chain of reasons. */
+export interface Link {
+  /** The indexes of its steps. There are several if several nodes do the same. */
+  rows: number[];
+  text: string;
+  /** The internal invariant that its step violates, before the property that leads. */
+  breaks: string | null;
 }
 
 export interface StoryStep {

@@ -13,6 +13,7 @@ import { listenToKeys, runHelp } from "../keys";
 import { placeOfStep } from "../model/steps";
 import { about, truncated } from "../panes/about";
 import { story } from "../panes/story";
+import { chainOfReasons } from "./chain";
 import { keepFitted } from "./fit";
 import type { Failure } from "./format";
 import { sidePanel } from "./panel";
@@ -52,7 +53,7 @@ export function mountFailure(cursor: Cursor, report: Report, failure: Failure): 
   const how = fold("How to read the counterexample", ...HOW.map((words) => make("p", {}, words)));
   folds.prepend(...[how, foldedTables, text && fold("The counterexample as text", text)].filter((part) => part !== null));
 
-  const parts = [failureHeader(run, report.origin, failure), main, otherProperties(run, report.origin, failure), replayCommand(run), openTables, folds, whole, help.element];
+  const parts = [failureHeader(run, report.origin, failure), chainOfReasons(run, failure, selection), main, otherProperties(run, report.origin, failure), replayCommand(run), openTables, folds, whole, help.element];
   page().classList.add("failed");
   page().replaceChildren(...parts.filter((part) => part !== null));
   keepFitted(main, rows, panel);

@@ -73,7 +73,7 @@ function fails(run: Run): HTMLElement {
   return make("b", { class: "fails" }, `✗ ${label(violated(run)?.property ?? "A property", 80)} fails`);
 }
 
-function prose(run: Run, text: string): HTMLElement {
+export function prose(run: Run, text: string): HTMLElement {
   return quoted(sentence(run, shown(text, MOST_LETTERS)), MOST_LETTERS);
 }
 
