@@ -74,7 +74,7 @@ fn the_labels_show_what_a_caption_says() {
     for (lesson, caption, node, label) in [
         ("two-phase-blocks", 4, 2, in_doubt),
         ("two-phase-blocks", 4, 4, in_doubt),
-        ("two-phase-blocks", 6, 2, "idle, has aborted 1.1"),
+        ("two-phase-blocks", 6, 2, "idle, has aborted 1.6"),
         ("saga-undo", 2, 3, "1.1: step 2 done"),
         ("saga-undo", 3, 4, "1.1: step 3 refused"),
         ("saga-undo", 4, 3, "1.1: step 2 undone"),

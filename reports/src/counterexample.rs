@@ -116,16 +116,20 @@ pub fn text(
         out += &repeated_write_note(&outline, layout);
     }
 
-    // The states that matter follow: those of the clients, and those of the nodes.
+    // The states that matter follow: those of the clients, and those of the nodes. A chain of reasons has the states
+    // and the earlier events that matter, so it leaves the others to `--verbose`.
     out += &operations_text(violation, trace, layout);
-    out += &States::of(violation, &outline, words).text(layout);
+    let has_room = is_verbose || outline.chain.is_empty();
+    if has_room {
+        out += &States::of(violation, &outline, words).text(layout);
+    }
     if trace.details.causes.is_none() {
         out += &services::text(violation, trace, layout);
     }
 
-    // The clues, the earlier events and the log come last. A chain of reasons has the earlier events that matter.
+    // The clues, the earlier events and the log come last.
     out += &clues(violation, trace, layout);
-    if is_verbose || outline.chain.is_empty() {
+    if has_room {
         out += &events("Earlier in this run", &highlights(violation, trace), layout);
     }
     out + &log(past, &outline.columns, layout)
@@ -367,8 +371,8 @@ fn order(violation: &SeedViolation, trace: &Trace, layout: Layout) -> String {
 
     let on_key = trace.operations.iter().filter(|operation| operation.key == blame.key);
     let mut ordered: Vec<_> =
-        on_key.filter_map(|operation| Some((operation.point?, operation))).collect();
-    ordered.compact_sort_by_key(|(point, operation)| (*point, operation.invoked));
+        on_key.filter_map(|operation| Some((operation.position?, operation))).collect();
+    ordered.compact_sort_by_key(|(position, _)| *position);
 
     let left_out = ordered.len().saturating_sub(MAX_ORDERED);
     let mut last = Vec::new();

@@ -117,6 +117,10 @@ pub struct TraceOperation {
     /// When the operation can have taken effect, in an order that explains all replies. None if it has no place in
     /// this order, or if no order was found.
     pub point: Option<Time>,
+    /// Its position in this order, among the operations on its key. Several of them can have the same `point`.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub position: Option<usize>,
 }
 
 /// Why no order explains what clients saw.

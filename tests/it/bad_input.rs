@@ -183,3 +183,17 @@ fn a_reader_who_goes_away_is_no_reason_to_fail() {
     let ended = child.wait_with_output().expect("the program ends");
     assert!(ended.status.success() && ended.stderr.is_empty(), "{ended:?}");
 }
+
+#[test]
+fn advice_on_a_value_and_on_two_lists_of_faults_can_be_followed() {
+    let error = |rest: &str| {
+        let room = Room::new();
+        room.write(
+            "a.toml",
+            format!("title = 'a'\nprotocol = 'raft'\nnodes = 3\nduration = '1s'\n{rest}"),
+        );
+        room.run("run a.toml").refused().err
+    };
+    assert!(error("operations = [{ at = '0s', do = 'put x hello' }]").contains("`put x 1`"));
+    assert!(error("faults = []\n[[faults]]\npause = 'n1'").contains("into the list `faults"));
+}

@@ -228,3 +228,21 @@ fn the_check_of_a_user_has_a_chain_with_or_without_its_own_words() {
         [chain_of::<CITING>(), chain_of::<SILENT>(), chain_of::<ALWAYS>()].join("\n")
     );
 }
+
+#[test]
+fn a_fact_that_a_node_makes_twice_is_listed_twice() {
+    let room = Room::new();
+    room.write("run.toml", include_str!("counterexamples/late-reply.toml"));
+    let chain = why(&room.run("replay run.toml").ended(1).out);
+    assert_eq!(chain.matches("n2 does step 2 of saga 1.1").count(), 2, "{chain}");
+    assert!(chain.contains("saga 1.1 again"), "{chain}");
+}
+
+#[test]
+fn operations_that_take_effect_at_one_time_are_listed_in_their_order() {
+    let room = Room::new();
+    room.write("run.toml", include_str!("counterexamples/local-reads.toml"));
+    let report = room.run("replay run.toml --seed 0").ended(1).out;
+    let words = Vec::from_iter(report.split_whitespace()).join(" ");
+    assert!(words.contains("c1#7 set x to 19, c1#12 read x = 19"), "{report}");
+}

@@ -111,9 +111,11 @@ fn the_page_has_the_states_the_logs_and_the_disks_of_the_engine() {
     let page = page(&room, "p.html");
 
     // No effect has waited for the sync of term 5, so no step shows its end.
-    let timeout =
-        steps(&page).iter().find(|step| caption(step).starts_with("n2 times out")).unwrap();
-    let disk = &timeout["node"]["disk"]["before"];
+    let campaign = steps(&page)
+        .iter()
+        .find(|step| caption(step).starts_with("n2 gets n1's pre-vote-reply"))
+        .unwrap();
+    let disk = &campaign["node"]["disk"]["before"];
     assert!(disk["newest"].as_array().unwrap().contains(&json!("term 5 without a vote")), "{disk}");
     assert_eq!(disk["unsynced"], json!([]));
 
@@ -254,7 +256,8 @@ fn two_outcomes_of_a_transaction_are_shown_without_the_later_transactions() {
            faults = [{ at = "1s", cut = "n1 > n2", for = "3s" }]"#,
     );
     let text = room.run("run run.toml --bug timeout-abort-when-prepared").ended(1).out;
-    let (counterexample, _) = text.split_once("The nodes at the violation").unwrap();
+    let counterexample = String::from_iter(text.split("\n\n").take(4));
+    assert!(counterexample.contains("How it happened"), "{counterexample}");
     assert!(counterexample.contains("n2 aborted transaction 1.43"), "{counterexample}");
     assert!(
         !counterexample.contains("1.44") && !counterexample.contains("1.45"),

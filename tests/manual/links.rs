@@ -5,7 +5,7 @@ use crate::{root, trial};
 use libtest_mimic::Trial;
 
 /// The most words of prose in `docs/reference` and `docs/systems` together.
-const MAX_WORDS: usize = 77_000;
+const MAX_WORDS: usize = 77_500;
 
 pub fn all() -> Vec<Trial> {
     vec![

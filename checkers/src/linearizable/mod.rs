@@ -204,12 +204,18 @@ pub fn judge_from<S: Model>(initial: &S, history: &[Operation<S>], budget: u64) 
 /// effect and for operations that have no place in the order. If no order exists, those are all operations after the
 /// first one that cannot be explained.
 pub fn points<S: Model>(history: &[Operation<S>]) -> Vec<Option<Time>> {
+    places(history).into_iter().map(|place| place.map(|(_, point)| point)).collect()
+}
+
+/// Like [`points`], with the position of each operation in the order of its key.
+#[doc(hidden)]
+pub fn places<S: Model>(history: &[Operation<S>]) -> Vec<Option<(usize, Time)>> {
     let mut points = vec![None; history.len()];
     for ops in &key_op::by_key(history) {
         let mut now = Time::ZERO;
-        for index in explain::order(&S::default(), ops) {
+        for (position, index) in explain::order(&S::default(), ops).into_iter().enumerate() {
             now = now.max(history[index].invoked);
-            points[index] = Some(now);
+            points[index] = Some((position, now));
         }
     }
     points

@@ -1,6 +1,6 @@
 //! Checks the history of the clients, with the checker that fits the service.
 
-use checkers::linearizable::{check_told_cancellable, points};
+use checkers::linearizable::{check_told_cancellable, places};
 use checkers::model::{ClientCheck, HistoryVerdict, Judged, Model};
 use checkers::serializable::{self, Level, Transaction};
 use sim_core::history::{History, Operation};
@@ -129,13 +129,13 @@ fn as_transactions(mut transactions: Vec<Transaction>) -> HistoryVerdict {
 /// effect.
 pub(super) fn shown<S: Model>(history: &History<S>) -> Vec<TraceOperation> {
     let is_ordered = matches!(S::judged(), Judged::Linearizable);
-    let points = match is_ordered {
-        true if const { self::is_ordered::<S>() } => points(&history.operations),
+    let places = match is_ordered {
+        true if const { self::is_ordered::<S>() } => places(&history.operations),
         _ => vec![None; history.operations.len()],
     };
 
-    let operations = history.operations.iter().zip(points);
-    let shown = |(operation, point): (&Operation<S>, Option<Time>)| {
+    let operations = history.operations.iter().zip(places);
+    let shown = |(operation, place): (&Operation<S>, Option<(usize, Time)>)| {
         let returned = operation.returned.as_ref();
         let (reply, done) = match returned.map(|(_, ending)| ending) {
             Some(Ending::Ok(reply)) => (S::show_reply(reply), Some(true)),
@@ -150,7 +150,8 @@ pub(super) fn shown<S: Model>(history: &History<S>) -> Vec<TraceOperation> {
             returned: returned.map(|(at, _)| *at),
             done,
             key: if is_ordered { S::key(&operation.op) } else { 0 },
-            point,
+            point: place.map(|(_, point)| point),
+            position: place.map(|(position, _)| position),
         }
     };
     operations.map(shown).collect()

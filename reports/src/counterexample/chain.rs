@@ -12,6 +12,7 @@ use crate::steps::acts::Acts;
 use crate::steps::fault_sentences::is_major;
 use crate::steps::phrases::is_narrated;
 use crate::steps::variables;
+use crate::text::fame;
 use results::CompactSort;
 use results::fault::FaultPhase;
 use results::summary::SeedViolation;
@@ -60,17 +61,16 @@ pub(crate) fn reasons(acts: &Acts<'_>, violation: &SeedViolation) -> Vec<Reason>
         return all;
     }
 
-    // The internal invariant that has failed first is usually the mistake, and this violation only its result.
-    let first = details
-        .arguments
-        .iter()
-        .find(|it| Some(it.step) == details.first_violation && it.property != violation.property);
-    if let Some(first) = first
-        && let Some(act) = act_of(acts, first.step, None)
+    // An internal invariant that fails among the facts of a well-known property is usually the mistake behind it. One
+    // that has failed before them is about other data.
+    let start = all.iter().map(|reason| reason.act).min();
+    if let Some(first) = details.arguments.first()
+        && fame(&violation.property).is_some()
+        && fame(first.property).is_none()
+        && let Some(act) = act_of(acts, first.step, None).filter(|act| Some(*act) >= start)
     {
-        // A step that has its words needs no second ones, unless it is the mistake.
         let mut further = cited(acts, first);
-        further.retain(|new| new.act == act || all.iter().all(|known| known.act != new.act));
+        further.retain(|new| all.iter().all(|known| known.act != new.act));
         all.append(&mut further);
         all.push(Reason { act, words: String::new(), breaks: Some(first.property) });
     }

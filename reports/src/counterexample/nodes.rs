@@ -23,8 +23,6 @@ use results::{CompactSort, Fact, NodeId, Span, Time};
 const FEW_NODES: usize = 4;
 const FEW_STALLED_NODES: usize = 3;
 const MAX_NODES: usize = 9;
-/// A chain of reasons has the states that matter, so fewer nodes follow it.
-const NODES_AFTER_CHAIN: usize = 2;
 /// The kinds of message that are quoted for a node, and the length of each.
 const MAX_KINDS: usize = 3;
 const QUOTED: usize = 80;
@@ -83,7 +81,6 @@ impl States {
 
         let max = match (words, stalled) {
             (Words::Sentences, _) => MAX_NODES,
-            (Words::Captions, None) if !outline.chain.is_empty() => NODES_AFTER_CHAIN,
             (Words::Captions, None) => FEW_NODES,
             (Words::Captions, Some(_)) => FEW_STALLED_NODES,
         };

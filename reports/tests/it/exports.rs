@@ -42,6 +42,7 @@ fn evil() -> (Trace, SeedViolation) {
         done: Some(true),
         key: 0,
         point: None,
+        position: None,
     }];
     let step = run.trace.steps.len() as u64 - 1;
     let why = format!("n1 and n2 both lead term 1 {EVIL}");
@@ -91,6 +92,7 @@ fn history() -> Trace {
             done,
             key: 0,
             point: None,
+            position: None,
         });
     }
     run.trace

@@ -196,6 +196,7 @@ fn operations_have_their_points_and_who_is_to_blame_is_found() {
         done: Some(true),
         key: 3,
         point,
+        position: None,
     };
     built.trace.operations = vec![
         operation(id(0, 1), "put x 1", 5, Some(ms(9)), Some(ms(6))),

@@ -40,7 +40,7 @@ test("the violation and its story come first, and the rest is folded", () =>
 
 const CHAIN = [
   { rows: [0], text: "n3 crashes", breaks: null },
-  { rows: [1, 2], text: "n2 votes for <b>n2</b> in term 6, and so does n3", breaks: "one-vote" },
+  { rows: [1, 2], text: "n2 votes for <b>n2</b> in term 6, like n3 before it", breaks: "one-vote" },
   { rows: [4], text: "n2 becomes the leader of term 6 without that entry", breaks: null },
 ];
 

@@ -108,7 +108,7 @@ impl<R: Number> Citations<R> {
             );
             promises.each_node(format!("promises ballot {high}"));
             self.proposal(past, high);
-            past.now(format!("lets {low} and {high} choose different values"));
+            past.now(format!("makes it possible that {low} and {high} choose different values"));
         });
     }
 

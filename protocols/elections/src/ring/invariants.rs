@@ -61,7 +61,10 @@ fn cite_token(token: &Token, how: &'static str) {
     let (says, words) = (token.says.clone(), super::words::passed(&token.says));
     because(move |past| {
         if let Says::Up(list) | Says::Leads { list, .. } = &says {
-            let is_start = |other: &Token| matches!(&other.says, Says::Up(start) if start[..] == list[..list.len().min(1)]);
+            let is_start = |other: &Token| match &other.says {
+                Says::Up(start) => start.len() == 1 && start.first() == list.first(),
+                _ => false,
+            };
             passes(past, &is_start).last("starts a list");
         } else {
             let is_same = |other: &Token| other.epoch == epoch && other.says == says;
@@ -83,7 +86,7 @@ impl Invariant<Ring> for BoundedHops {
         let bound = 2 * nodes.len() as u32;
         match passed(step).find(|token| token.hops > bound) {
             Some(token) => {
-                cite_token(token, "after two rounds");
+                cite_token(token, "more than twice the size of the ring");
                 let why = format!(
                     "{} forwarded {} after {bound} hops",
                     step.node,
@@ -117,7 +120,7 @@ impl Invariant<Ring> for ListOnce {
             let in_order = indices.windows(2).all(|pair| pair[0] < pair[1]);
 
             if !in_order || list[1..].contains(first) {
-                cite_token(token, "out of ring order");
+                cite_token(token, "with a list that repeats a node or is out of order");
                 let why = format!(
                     "{} forwarded the list {list:?}, which repeats a node or is not in ring order",
                     step.node
@@ -217,7 +220,10 @@ impl Invariant<Ring> for LaterElectionStands {
             if epoch < *newest {
                 let newest = *newest;
                 because(move |past| {
-                    let is_newest = |fact: &Fact| matches!(*fact, Fact::Leads { epoch } | Fact::Follows { epoch } if epoch == newest);
+                    let is_newest = |fact: &Fact| match *fact {
+                        Fact::Leads { epoch } | Fact::Follows { epoch } => epoch == newest,
+                        _ => false,
+                    };
                     past.claimed(is_newest)
                         .by(past.node())
                         .first(format!("takes the leader of election {newest}"));

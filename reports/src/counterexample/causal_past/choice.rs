@@ -15,7 +15,7 @@ const MIN_ACTS: usize = 9;
 /// Changes without a known part in the violation fill a counterexample up to this many rows.
 const FILLED_ROWS: usize = 10;
 /// A chain of reasons takes the room of this many rows.
-const CHAIN_ROWS: usize = 4;
+const CHAIN_ROWS: usize = 3;
 /// Further starts of elections need another reason to be shown.
 const MAX_ELECTIONS: usize = 4;
 /// With more disturbed messages or restarts, only the important ones get a whole caption.
@@ -70,7 +70,7 @@ impl Past<'_> {
             let room = match weight {
                 Weight::Besides => 0,
                 Weight::Receipt | Weight::Change => FILLED_ROWS - taken,
-                Weight::Loss | Weight::Subject => max,
+                Weight::Loss | Weight::Subject | Weight::Chain => max,
                 _ => max - taken,
             };
             if chosen.len() >= room || chosen.contains(&act) {

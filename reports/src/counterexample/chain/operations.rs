@@ -47,10 +47,12 @@ fn missed_write<'a>(acts: &Acts<'a>, blamed: &[&TraceOperation]) -> Option<&'a T
     }
 
     let read = blamed.iter().min_by_key(|operation| operation.invoked)?;
-    let until = read.point.or(read.returned);
+    let is_earlier = |write: &&TraceOperation| match (write.position, read.position) {
+        (Some(position), Some(of_read)) => position < of_read,
+        (position, _) => position.is_some() && write.point <= read.returned,
+    };
     let writes = trace.operations.iter().filter(|it| it.key == read.key && is_write(it));
-    let earlier = writes.filter(|write| write.point.is_some() && write.point <= until);
-    earlier.max_by_key(|write| write.point)
+    writes.filter(is_earlier).max_by_key(|write| write.position)
 }
 
 /// `c1#2 (append 25 to y)`.
@@ -104,7 +106,10 @@ fn add_answers(acts: &Acts<'_>, operation: &TraceOperation, all: &mut Vec<Reason
     if let [(node, act)] = answers[..]
         && !trace.details.writes.contains(&operation.id)
     {
-        let arrives = |index: &usize| matches!(&trace.steps[*index].cause, TraceCause::Request { text, .. } if is_of(text, &id));
+        let arrives = |index: &usize| match &trace.steps[*index].cause {
+            TraceCause::Request { text, .. } => is_of(text, &id),
+            _ => false,
+        };
         let arrival = acts.senders.before(node, act + 1).find(arrives);
         all.extend(
             arrival.map(|index| Reason::new(index, format!("gets {}", name(acts, operation)))),

@@ -44,7 +44,13 @@ pub(crate) fn links(acts: &Acts<'_>, reasons: &[Reason], steps: &[Step]) -> Vec<
     let mut clauses = Vec::new();
     for of_act in reasons.chunk_by(|a, b| a.act == b.act) {
         let row = steps.iter().position(|step| step.row.indices[0] == of_act[0].act);
-        clauses.extend(row.map(|row| clause(acts, of_act, row)));
+        let Some(mut clause) = row.map(|row| clause(acts, of_act, row)) else { continue };
+        let is_repeat =
+            |earlier: &Clause| (earlier.node, &earlier.words) == (clause.node, &clause.words);
+        if !clause.words.is_empty() && clauses.iter().any(is_repeat) {
+            clause.words += " again";
+        }
+        clauses.push(clause);
     }
     if clauses.len() < 2 {
         return Vec::new();
@@ -52,7 +58,8 @@ pub(crate) fn links(acts: &Acts<'_>, reasons: &[Reason], steps: &[Step]) -> Vec<
 
     // Nodes that do the same share a sentence. It stands where the last of them does it, which completes a quorum.
     let is_same = |a: &Clause, b: &Clause| {
-        clauses.len() > 2 && !a.words.is_empty() && (&a.words, a.breaks) == (&b.words, b.breaks)
+        let is_equal = !a.words.is_empty() && (&a.words, a.breaks) == (&b.words, b.breaks);
+        is_equal && a.node != b.node && clauses.len() > 2
     };
     let mut links = Vec::new();
     for (position, last) in clauses.iter().enumerate() {
@@ -102,7 +109,7 @@ fn clause(acts: &Acts<'_>, reasons: &[Reason], row: usize) -> Clause {
 
 /// The sentence for nodes that do the same. `step` is that of the last one.
 fn sentence(acts: &Acts<'_>, group: &[&Clause], step: &Step) -> String {
-    let Clause { node, words, changes, .. } = group[0];
+    let [earlier @ .., Clause { node, words, changes, .. }] = group else { return String::new() };
     let Some(node) = node.filter(|_| !words.is_empty()) else {
         if matches!(step.row.whole.cause, TraceCause::Fault { .. }) {
             return Explainer::new(acts.trace)
@@ -116,13 +123,11 @@ fn sentence(acts: &Acts<'_>, group: &[&Clause], step: &Step) -> String {
         text += &format!(" [{changes}]");
     }
 
-    let others = group[1..].iter().filter_map(|clause| clause.node).filter(|other| *other != node);
-    let others = Vec::from_iter(others.map(|other| other.to_string()));
-    match others.len() {
-        0 => text,
-        1 => format!("{text}, and so does {}", others[0]),
-        _ => format!("{text}, and so do {}", join(&others)),
+    let others = Vec::from_iter(earlier.iter().filter_map(|it| Some(it.node?.to_string())));
+    if !others.is_empty() {
+        text += &format!(", like {} before it", join(&others));
     }
+    text
 }
 
 /// The chain under its heading. Empty if the counterexample has none.

@@ -133,7 +133,10 @@ impl<S: Service> Invariant<Pbft<S>> for ViewChangePreservation {
 
             if let Some((seq, committed, accepted)) = contradicted {
                 because(move |past| {
-                    let commits = past.claimed(|fact| matches!(*fact, Fact::Decides { slot, epoch, .. } if (slot, epoch) == (seq, committed)));
+                    let commits = past.claimed(|fact| match *fact {
+                        Fact::Decides { slot, epoch, .. } => (slot, epoch) == (seq, committed),
+                        _ => false,
+                    });
                     commits.first(format!("commits number {seq} in view {committed}"));
                     premises::view_changes::<S>(past, accepted)
                         .each_node(format!("asks for view {accepted}"));

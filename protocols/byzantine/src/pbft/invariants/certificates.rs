@@ -189,8 +189,16 @@ impl Certificates {
                 let vote = *vote;
                 because(move |past| {
                     premises::acceptances::<S>(past, vote).each_node(format!("accepts {vote}"));
+                    let others = past.received(|message: &Message<S>| match message {
+                        Message::Prepare(its) => {
+                            (its.view, its.seq) == (vote.view, vote.seq)
+                                && its.digest != vote.digest
+                        }
+                        _ => false,
+                    });
+                    others.by(me).first("gets a PREPARE for another batch at that number");
                     past.now(format!(
-                        "considers it prepared, which needs {} replicas",
+                        "considers {vote} prepared, which needs {} replicas",
                         quorums.quorum
                     ));
                 });
@@ -229,7 +237,7 @@ impl Certificates {
                     premises::view_changes::<S>(past, view)
                         .each_node(format!("asks for view {view}"));
                     past.now(format!(
-                        "enters view {view} with a start that these messages do not justify"
+                        "enters view {view}, whose NEW-VIEW does not follow from these requests"
                     ));
                 });
                 Some(format!("entered view {}, {why}", new.view))

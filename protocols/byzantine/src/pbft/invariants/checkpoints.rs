@@ -183,7 +183,10 @@ impl<S: Service> Invariant<Pbft<S>> for WaterMarks {
                         && let Some(seq) = Self::find_lost(prepared, stable, records)
                     {
                         because(move |past| {
-                            let records = past.written(|record: &Record<S>| matches!(record, Record::Prepared(vote) if vote.seq == seq));
+                            let records = past.written(|record: &Record<S>| match record {
+                                Record::Prepared(vote) => vote.seq == seq,
+                                _ => false,
+                            });
                             records.by(me).last(format!("prepares a batch at number {seq}"));
                             past.now(format!("drops it, with its stable checkpoint at {stable}"));
                         });

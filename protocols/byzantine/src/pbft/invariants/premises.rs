@@ -34,8 +34,11 @@ pub(super) fn view_changes<S: Service>(past: &Past, view: View) -> Steps<'_> {
 /// Cites the replicas that have reported a checkpoint to the replica of the violating step.
 pub(super) fn checkpoints<S: Service>(past: &Past, seq: Seq, digest: StateDigest) {
     let reports = |is_same: bool| {
-        let all = past.sent(|message: &Message<S>| {
-            matches!(*message, Message::Checkpoint { seq: its, digest: state } if its == seq && (state == digest) == is_same)
+        let all = past.sent(|message: &Message<S>| match *message {
+            Message::Checkpoint { seq: its, digest: state } => {
+                its == seq && (state == digest) == is_same
+            }
+            _ => false,
         });
         all.with(past.node())
     };

@@ -238,7 +238,7 @@ impl Choices {
         because(move |past| {
             premises::voters::<S>(past, highest, slot);
             premises::promises::<S>(past, ballot);
-            past.now(format!("proposes another value for slot {slot}"));
+            past.now(format!("proposes a value for slot {slot} that is not that of these votes"));
         });
         let why = format!(
             "{node} proposed {value:016x} for slot {slot} in ballot {ballot}, but the highest votes of the \
@@ -395,7 +395,7 @@ impl Choices {
         because(move |past| {
             premises::proposal::<S>(past, ballot, slot);
             premises::voters::<S>(past, ballot, slot);
-            past.now(format!("counts votes of {counted}"));
+            past.now(format!("counts {others}, which did not vote for it in this ballot"));
         });
         let why = format!(
             "{me} counted votes of {others} for slot {slot} that do not belong to its ballot {ballot}"
@@ -457,7 +457,10 @@ impl Choices {
                 let why = ballots.begins(node, *ballot, *starts).err()?;
                 let ballot = *ballot;
                 because(move |past| {
-                    let begins = past.sent(|message: &Message<S>| matches!(*message, Message::Prepare { ballot: its, .. } if its >= ballot));
+                    let begins = past.sent(|message: &Message<S>| match *message {
+                        Message::Prepare { ballot: its, .. } => its >= ballot,
+                        _ => false,
+                    });
                     begins.by(node).first(format!("starts ballot {ballot} or a higher one"));
                     past.started().by(node).last("restarts");
                     past.now(format!("starts ballot {ballot}"));

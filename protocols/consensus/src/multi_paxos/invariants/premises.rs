@@ -38,6 +38,9 @@ pub(super) fn proposal<S: Service>(past: &Past, ballot: Ballot, slot: Slot) {
 
 /// Cites the promises for a ballot.
 pub(super) fn promises<S: Service>(past: &Past, ballot: Ballot) {
-    let promises = past.sent(|message: &Message<S>| matches!(*message, Message::Promise { ballot: its, .. } if its == ballot));
+    let promises = past.sent(|message: &Message<S>| match *message {
+        Message::Promise { ballot: its, .. } => its == ballot,
+        _ => false,
+    });
     promises.each_node(format!("promises ballot {ballot}"));
 }

@@ -144,8 +144,11 @@ impl LogMatching {
         };
         because(move |past| {
             past.step(old.step, format!("has an entry of term {} at index {index}", old.term));
-            let before = if old.term == term { "other entries" } else { "the same entries" };
-            past.now(format!("has one of term {term} there, in a log with {before}"));
+            past.now(if old.term == term {
+                "has that entry too, but a different log before it".to_owned()
+            } else {
+                format!("has the same log, but takes that entry to be of term {term}")
+            });
         });
         let actual = if old.term == term { "other entries" } else { "the same entries" };
         let why = format!(

@@ -110,7 +110,7 @@ impl Known {
             let sends =
                 past.sent(|message: &Message<S>| (message.term(), stored(message)) == (term, last));
             sends.by(past.node()).first(format!("acknowledges its log up to entry {last}"));
-            past.now(format!("has only the entries up to {}", first - 1));
+            past.now(format!("no longer has entry {first}"));
         });
         format!(
             "lost the log entries from {first} to {last}, which it had acknowledged in term {term}"

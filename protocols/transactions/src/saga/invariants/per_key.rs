@@ -38,7 +38,10 @@ impl OrderPerKey {
         if *newest > number {
             let newest = *newest;
             because(move |past| {
-                let acknowledgements = past.sent(|message: &Message<S>| matches!(*message, Message::Ack { number } if number == newest));
+                let acknowledgements = past.sent(|message: &Message<S>| match *message {
+                    Message::Ack { number } => number == newest,
+                    _ => false,
+                });
                 acknowledgements
                     .by(node)
                     .with(from)

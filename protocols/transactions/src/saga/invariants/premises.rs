@@ -29,11 +29,17 @@ pub(super) fn step(past: &Past, transaction: u64, step: u32) {
     ];
 
     // The words leave out the number of the local transaction. A restart claims old facts again, so the first counts.
-    for wanted in all.iter().filter_map(words) {
+    let mut is_done = false;
+    for fact in all {
+        // A node that has done a step may decline another request for it, which does not change the step.
+        let is_beside = is_done && matches!(fact, Fact::Declines { .. });
+        let Some(wanted) = words(&fact).filter(|_| !is_beside) else { continue };
         let is_wanted = |fact: &Fact| {
             fact.transaction() == Some(transaction) && words(fact).as_ref() == Some(&wanted)
         };
-        past.claimed(is_wanted).earlier().first(wanted.as_str());
+        let claims = past.claimed(is_wanted).earlier();
+        is_done |= matches!(fact, Fact::Does { .. }) && !claims.is_empty();
+        claims.first(wanted.as_str());
     }
 }
 
@@ -57,6 +63,6 @@ pub(super) fn keys<S: Sagas>(past: &Past, saga: u64, step: u32) {
     if let Some(first) = first.get().filter(|_| !others.is_empty()) {
         let requests = past.sent(|message| key(message).is_some());
         requests.first(format!("requests step {step} with the idempotency key {first}"));
-        others.first(format!("uses another idempotency key for step {step}"));
+        others.first(format!("sends a message about step {step} with another idempotency key"));
     }
 }

@@ -38,7 +38,10 @@ impl Votes {
         match (commits, silent) {
             (true, Some(node)) => {
                 because(move |past| {
-                    let work = past.sent(|message: &Message| matches!(*message, Message::Work { tx: its, .. } if its == tx));
+                    let work = past.sent(|message: &Message| match *message {
+                        Message::Work { tx: its, .. } => its == tx,
+                        _ => false,
+                    });
                     work.with(node)
                         .first(format!("makes {node} a participant of transaction {tx:?}"));
                     premises::consents(past, tx);

@@ -228,7 +228,7 @@ impl ForgottenWhenAllKnow {
             because(move |past| {
                 premises::doubt(past, participant, tx);
                 premises::decision(past, tx, outcome);
-                past.now(format!("forgets it, although {participant} has not learned the outcome"));
+                past.now(format!("forgets it before {participant} has the outcome on its disk"));
             });
             let decision = super::super::show::outcome(outcome);
             let why = format!(
