@@ -509,7 +509,13 @@ impl Shrinker<'_> {
             // After a round without a change, try to remove two elements together, although each alone is needed.
             if self.best_hash == hash_before {
                 let has_removed_pair = self.remove_pairs();
-                if !has_removed_pair {
+
+                // A count of events hits another step once the times are simple, so one transaction may do by now.
+                let mut waits = self.best.faults.iter().filter_map(|line| line.on.as_ref());
+                if !has_removed_pair && waits.any(|wait| wait.nth > 1) {
+                    self.try_one_transaction();
+                }
+                if !has_removed_pair && self.best_hash == hash_before {
                     return End::Minimal;
                 }
             }
