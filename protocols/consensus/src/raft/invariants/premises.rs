@@ -28,7 +28,7 @@ pub(super) fn commit<S: Service>(past: &Past, term: Term, index: Index) {
     let commits = commits.earlier();
     if commits.is_empty() {
         let acknowledgements = past.sent(|message| covers::<S>(message, term, index));
-        acknowledgements.once_per_node().last("completes a quorum for it, which commits it");
+        acknowledgements.once_per_node().last("is one of a quorum, which commits the entry");
     }
     commits.first(format!("commits entry {index}"));
 }
