@@ -40,8 +40,7 @@ class Book:
     def __init__(self) -> None:
         listed = subprocess.check_output(["git", "ls-files", "-z"], cwd=ROOT, text=True)
         self.tracked = [path for path in listed.split("\0") if not path.endswith(".lock")]
-        # No page links to raft.html, which forwards old links.
-        self.reached = [CONTENTS, "docs/raft.html"]
+        self.reached = [CONTENTS]
 
     def link(self, page: str, target: str) -> str:
         if not (ROOT / target).exists():

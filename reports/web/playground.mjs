@@ -7,16 +7,6 @@ import { deflateRawSync } from "node:zlib";
 
 const MOST_BYTES = 5e6;
 
-/** Links to the page for Raft lead to the playground, and keep their lesson. */
-const FORWARD = `<!doctype html>
-<html lang="en">
-<meta charset="utf-8">
-<title>splitbrain</title>
-<p>This page is now <a href="playground.html">playground.html</a>, in the same folder.</p>
-<script>location.replace("playground.html" + location.hash)</script>
-</html>
-`;
-
 const [file, licences, folder] = process.argv.slice(2);
 // A page that GitHub builds says where its source is.
 const { GITHUB_SERVER_URL, GITHUB_REPOSITORY } = process.env;
@@ -33,5 +23,4 @@ const size = Buffer.byteLength(page);
 if (size > MOST_BYTES) throw new Error(`the page has ${size} bytes; the maximum is ${MOST_BYTES}`);
 mkdirSync(folder, { recursive: true });
 writeFileSync(join(folder, "playground.html"), page);
-writeFileSync(join(folder, "raft.html"), FORWARD);
 console.log(`${join(folder, "playground.html")} has ${(size / 1e6).toFixed(2)} MB`);

@@ -1,6 +1,6 @@
 //! A small run, whole: its written operations, its elections, and all messages and syncs by their cause.
 //!
-//! `docs/reference/costs.md` has the rules. Nodes and clients are given by their names.
+//! `docs/guides/exercises.md` has the rules. Nodes and clients are given by their names.
 
 use crate::time::Time;
 use schemars::JsonSchema;

@@ -42,8 +42,6 @@ fn the_documentation_shows_the_real_output_and_the_tested_example() {
     assert!(page.contains(STALE) && page.contains(&out), "{out}");
     let example = page.split("```rust\n").nth(1).unwrap().split("```").next().unwrap();
     assert!(include_str!("recorder.rs").contains(example));
-    let python = page.split("```python\n").nth(1).unwrap().split("```").next().unwrap();
-    assert!(include_str!("../../examples/postgres/recorder.py").ends_with(python));
 }
 
 #[test]

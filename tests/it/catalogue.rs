@@ -93,7 +93,6 @@ fn the_catalogue_shows_what_the_program_lists() {
     for (file, title, text) in [
         ("properties", "Properties", tables(room, "properties", &properties, protocol)),
         ("bugs", "Planted bugs", tables(room, "bugs", &bugs, protocol)),
-        ("faults", "Faults", tables(room, "faults", &[NAME, MEANING], |_| "")),
         ("measures", "Metrics", tables(room, "measures", &measures, |_| "")),
         ("scenarios", "Built-in scenarios", tables(room, "scenarios", &scenarios, folder)),
         ("commands", "Commands and options", commands(room)),

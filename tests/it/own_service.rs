@@ -1,4 +1,4 @@
-//! A user's service with its own specification, as `docs/reference/protocols.md` shows it.
+//! A user's service with its own specification, as `docs/guides/own-checks.md` shows it.
 
 use splitbrain::outcomes::{Outcome, Verdict};
 use splitbrain::prelude::*;

@@ -553,6 +553,7 @@ fn the_guides_for_own_protocols_show_parts_of_examples_that_run() {
     let words = |text: &str| Vec::from_iter(text.split_whitespace()).join(" ");
     for (guide, example) in [("own-protocol", "abd"), ("own-checks", "election")] {
         let guide = read(&format!("docs/guides/{guide}.md"));
+        let guide = guide.split("\n## Options of a search").next().expect("the worked example");
         let example = words(&read(&format!("examples/{example}.rs")));
 
         // A block with a name is a first attempt, which `.ci/thorough tutorial` runs.

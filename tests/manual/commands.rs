@@ -1,4 +1,4 @@
-//! Runs the commands of the README, the guides and some other pages, and compares what they print.
+//! Runs the commands of the README and the manual, and compares what they print.
 
 use crate::page::{self, Block, Page};
 use crate::shell::{Shell, lacks, lacks_servers};
@@ -7,24 +7,23 @@ use libtest_mimic::Trial;
 use tempfile::TempDir;
 
 /// Only the full tests run these pages.
-const LONG: [&str; 13] = [
+const LONG: [&str; 12] = [
     "README.md",
-    "/bugs-found.md",
     "/ci.md",
-    "/cluster.md",
+    "/comparing.md",
     "/compose.md",
+    "/coordination.md",
     "/debugging.md",
     "/explore.md",
     "/first-scenario.md",
+    "/leaderless.md",
     "/programs.md",
     "/replay.md",
-    "/reports.md",
     "/searching.md",
-    "/shrinking.md",
 ];
 
 /// These pages need `ptrace`, and programs that CI installs.
-const WITH_SERVERS: [&str; 3] = ["/bugs-found.md", "/compose.md", "/debugging.md"];
+const WITH_SERVERS: [&str; 2] = ["/compose.md", "/debugging.md"];
 
 /// The runs of these pages depend on the host's compiler and libraries, so only a count of 0 must match.
 const WITH_OTHER_NUMBERS: [&str; 2] = ["/compose.md", "/debugging.md"];
@@ -36,13 +35,8 @@ const GAP: &str = "…";
 type Normalise = fn(&str) -> String;
 
 pub fn all() -> Vec<Trial> {
-    let mut names = page::below("docs/guides");
+    let mut names = ["docs/guides", "docs/reference", "docs/systems"].map(page::below).concat();
     names.push("README.md".into());
-    let references =
-        ["commands", "costs", "histories", "reports", "scenarios", "stalls", "verdicts"];
-    names.extend(references.map(|name| format!("docs/reference/{name}.md")));
-    let systems = ["raft", "paxos", "byzantine", "elections", "transactions", "bugs-found"];
-    names.extend(systems.map(|name| format!("docs/systems/{name}.md")));
     let mut trials = vec![trial("commands::output_is_compared".into(), output_is_compared)];
     for name in names {
         let page = Page::read(&name);

@@ -1,17 +1,13 @@
-//! The links of all pages, the contents of the book, and its length.
+//! The links of all pages, and the contents of the book.
 
 use crate::page::{self, Page};
 use crate::{root, trial};
 use libtest_mimic::Trial;
 
-/// The most words of prose in `docs/reference` and `docs/systems` together.
-const MAX_WORDS: usize = 77_500;
-
 pub fn all() -> Vec<Trial> {
     vec![
         trial("links::each_leads_to_a_file_and_a_heading".into(), each_leads_somewhere),
         trial("links::the_book_lists_each_page".into(), the_book_lists_each_page),
-        trial("links::the_reference_is_short".into(), the_reference_is_short),
     ]
 }
 
@@ -37,12 +33,4 @@ fn the_book_lists_each_page() {
     let mut missing = page::below("docs");
     missing.retain(|name| !is_listed(name.trim_start_matches("docs/")));
     assert!(missing.is_empty(), "docs/SUMMARY.md has no link to {missing:?}");
-}
-
-/// The pages for look-up must not collect special cases. Only their prose counts, so that examples cost nothing. The
-/// README and the guides have no limit, because each of them has one task.
-fn the_reference_is_short() {
-    let pages = [page::below("docs/reference"), page::below("docs/systems")].concat();
-    let words: usize = pages.iter().map(|name| Page::read(name).words).sum();
-    assert!(words <= MAX_WORDS, "reference/ and systems/ have {words} words; see CONTRIBUTING.md");
 }

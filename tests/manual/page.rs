@@ -14,8 +14,6 @@ pub struct Page {
     pub anchors: Vec<String>,
     /// Its fenced code blocks.
     pub blocks: Vec<Block>,
-    /// The number of its words outside of code blocks.
-    pub words: usize,
 }
 
 /// A fenced code block.
@@ -34,14 +32,7 @@ impl Page {
         let text = fs::read_to_string(root().join(name)).expect("a page");
         let (mut links, mut anchors, mut blocks) = (Vec::new(), Vec::new(), Vec::new());
         let (mut inner, mut info) = (String::new(), None);
-        let mut prose = String::new();
         for event in Parser::new_ext(&text, Options::ENABLE_TABLES) {
-            // Markup separates words, and is no word itself.
-            match &event {
-                Event::Text(text) | Event::Code(text) if info.is_none() => prose += text,
-                _ => prose.push(' '),
-            }
-
             match event {
                 Event::Start(Tag::Link { dest_url, .. } | Tag::Image { dest_url, .. }) => {
                     links.push(dest_url.into_string());
@@ -60,9 +51,7 @@ impl Page {
                 _ => {}
             }
         }
-        let is_word = |word: &&str| word.chars().any(char::is_alphanumeric);
-        let words = prose.split_whitespace().filter(is_word).count();
-        Page { name: name.into(), links, anchors, blocks, words }
+        Page { name: name.into(), links, anchors, blocks }
     }
 
     /// The text of the block that shows this file.

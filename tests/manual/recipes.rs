@@ -1,4 +1,4 @@
-//! Runs the recipes of `docs/guides/ci.md` in a user's repository. Each service is imitated as far as a recipe uses it:
+//! Runs the recipes of `examples/ci` in a user's repository. Each service is imitated as far as a recipe uses it:
 //! jobs, conditions, caches and artifacts. A step that is not known fails the test.
 //!
 //! These things differ from a real build: there are fewer seeds and less time, `apt-get` installs nothing, and
@@ -31,18 +31,18 @@ type Service = fn(&mut Build<'_>, &str) -> bool;
 
 pub fn all() -> Vec<Trial> {
     let recipes: [(&str, Service); 6] = [
-        (".github/workflows/fuzz.yml", github::run),
-        (".github/workflows/test.yml", github::run),
-        (".github/workflows/server.yml", github::run),
-        (".gitlab-ci.yml", gitlab::run),
+        ("fuzz.yml", github::run),
+        ("test.yml", github::run),
+        ("server.yml", github::run),
+        ("gitlab-ci.yml", gitlab::run),
         ("Jenkinsfile", jenkins),
         ("fuzz.sh", script),
     ];
     let trials = recipes.map(|(file, service)| {
-        let is_skipped = match file.rsplit('/').next() {
-            Some("test.yml") => !support::is_full() || lacks(&["python3"]),
-            Some("server.yml") => lacks_servers(),
-            Some("fuzz.yml" | ".gitlab-ci.yml") => !support::is_full() || lacks(&[]),
+        let is_skipped = match file {
+            "test.yml" => !support::is_full() || lacks(&["python3"]),
+            "server.yml" => lacks_servers(),
+            "fuzz.yml" | "gitlab-ci.yml" => !support::is_full() || lacks(&[]),
             _ => lacks(&[]),
         };
         let mark = if file == WITH_CARGO { "sized_" } else { "" };
@@ -58,7 +58,7 @@ pub fn all() -> Vec<Trial> {
 }
 
 fn check(file: &str, service: Service) {
-    let recipe = Page::read("docs/guides/ci.md").file(file).to_owned();
+    let recipe = fs::read_to_string(root().join("examples/ci").join(file)).expect("a recipe");
     let recipe = recipe.replace("..+1000000", "..+2").replace("..+100", "..+2");
     let is_continued = recipe.contains("--corpus");
     let recipe =

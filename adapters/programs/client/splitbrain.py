@@ -105,7 +105,7 @@ def unreachable(message: str, details: object = None) -> None:
 
 
 def fact(kind: str, **fields: object) -> None:
-    """States who leads, a vote or a decision, as in `fact("leads", epoch=3)`; see docs/reference/facts.md."""
+    """States who leads, a vote or a decision, as in `fact("leads", epoch=3)`; see docs/guides/terminals.md."""
     if _RULES:
         import json
 

@@ -3,7 +3,7 @@
 //! A power loss keeps the content of a file only after [`File::sync_all`]. It keeps a name only after the same call
 //! on its directory: `File::open(".").await?.sync_all().await`. This applies to new files, renames and removals.
 //!
-//! `docs/reference/tokio-io.md` lists the differences from tokio on Linux.
+//! `docs/guides/tokio.md` lists the differences from tokio on Linux.
 
 #![allow(clippy::missing_errors_doc)] // the errors are those of tokio
 

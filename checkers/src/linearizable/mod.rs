@@ -199,15 +199,10 @@ pub fn judge_from<S: Model>(initial: &S, history: &[Operation<S>], budget: u64) 
     judge_keys(initial, &key_op::by_key(history), budget.into(), &mut |_| false).0
 }
 
-/// The earliest time at which each operation can have taken effect, in an order that explains all replies: at its
-/// call or together with the operation before it in that order, whichever is later. None for operations without an
-/// effect and for operations that have no place in the order. If no order exists, those are all operations after the
-/// first one that cannot be explained.
-pub fn points<S: Model>(history: &[Operation<S>]) -> Vec<Option<Time>> {
-    places(history).into_iter().map(|place| place.map(|(_, point)| point)).collect()
-}
-
-/// Like [`points`], with the position of each operation in the order of its key.
+/// The position of each operation in an order of its key that explains all replies, and the earliest time at which
+/// it can have taken effect: at its call or together with the operation before it, whichever is later. None for
+/// operations without an effect and for operations that have no place in the order. If no order exists, those are all
+/// operations after the first one that cannot be explained.
 #[doc(hidden)]
 pub fn places<S: Model>(history: &[Operation<S>]) -> Vec<Option<(usize, Time)>> {
     let mut points = vec![None; history.len()];

@@ -2,7 +2,7 @@
 
 use checkers::check;
 use checkers::linearizable::explain::Explanation;
-use checkers::linearizable::points;
+use checkers::linearizable::places;
 use checkers::model::Model;
 use checkers::model::kv::Kv;
 use checkers::model::register::Register;
@@ -212,9 +212,12 @@ fn many_concurrent_and_crashed_operations_are_decided() {
 
 /// The time at which each operation can have taken effect, in milliseconds, or `-` if there is none.
 fn moments(text: &str) -> String {
-    let points = points(&kv_history(text).operations);
-    let show = |point: &Option<Time>| point.map_or("-".into(), |at| (at.0 / 1_000_000).to_string());
-    points.iter().map(show).collect::<Vec<String>>().join(" ")
+    let places = places(&kv_history(text).operations);
+    let show = |place: &Option<(usize, Time)>| match place {
+        Some((_, at)) => (at.0 / 1_000_000).to_string(),
+        None => "-".into(),
+    };
+    places.iter().map(show).collect::<Vec<String>>().join(" ")
 }
 
 #[test]

@@ -340,11 +340,6 @@ onPage("the keyboard reaches a failure, and keeps its focus", async (page) => {
   assert.match(await verdict(page), /Holds/);
 }, { hash: "#lesson=bully" });
 
-onPage("a link to the page for Raft keeps its lesson", async (page) => {
-  assert.match(page.url(), /playground\.html#lesson=minority$/);
-  assert.equal(await page.textContent(".place"), "0 of 6");
-}, { file: join(dirname(file), "raft.html"), hash: "#lesson=minority" });
-
 onPage("errors stand at their lines", async (page) => {
   await editor(page).fill(`${SMALL}faults = [\n  { at = "1s", crahs = "n1" },\n]\n`);
   await button(page, "Line 7").click();

@@ -1,4 +1,4 @@
-//! Tries every order of events of a small cluster, breadth first. `docs/reference/explore.md` describes the model.
+//! Tries every order of events of a small cluster, breadth first. `docs/guides/explore.md` describes the model.
 //!
 //! Each state of a node and each input has a number. A handler runs once for each pair of them, and is looked up from
 //! then on. A state of the cluster is a few numbers, so threads can expand it although nodes are not `Send`.

@@ -1,4 +1,4 @@
-//! Gives each message and each sync of a small run its cause. `docs/reference/costs.md` has the rules.
+//! Gives each message and each sync of a small run its cause. `docs/guides/exercises.md` has the rules.
 //!
 //! | module | contents |
 //! |---|---|

@@ -251,7 +251,7 @@ fn nemesis(generator: &mut SchemaGenerator) -> Value {
     table["properties"]["partitions"] = described(of::<Span>(generator), about);
 
     let about = "Whether, in half of the seeds, faults are triggered by the messages that a Maelstrom \
-        node sends or receives. See docs/reference/programs.md#faults-at-messages. Default: true \
+        node sends or receives. See docs/guides/programs.md#faults. Default: true \
         in a swarm without `moments`.";
     table["properties"]["aim"] = described(of::<bool>(generator), about);
 

@@ -12,6 +12,7 @@ mod reference;
 mod schema;
 mod slips;
 mod swarm;
+mod tables;
 mod variants;
 mod words;
 

@@ -68,7 +68,7 @@ pub(crate) fn profile(runner: &Runner<'_>, case: &Case<'_>, explains: bool) -> S
             text += &format!("\n  {name}: {about}");
         }
     } else {
-        text += "\n  These are the seed's fault schedules and machine behaviours; see docs/reference/swarm.md.";
+        text += "\n  These are the seed's fault schedules and machine behaviours; see docs/guides/searching.md.";
     }
     text + "\n"
 }

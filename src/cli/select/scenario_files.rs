@@ -100,13 +100,13 @@ pub(crate) fn named(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
     overrides::apply(catalogue, find(catalogue, what)?)
 }
 
-/// The protocol with this name, unless a file or a built-in scenario has it.
+/// The protocol with this name, unless a file has it. A built-in scenario's short name hides only a built-in protocol,
+/// because users cannot know all these names when they name their own.
 pub(crate) fn only_protocol(catalogue: Catalogue, what: &str) -> Option<&'static dyn DynProtocol> {
     let is_file = [what, &format!("{what}.toml")].iter().any(storage::is_file);
-    let entry = protocol_names::protocol(catalogue, what)
-        .ok()
-        .filter(|_| !is_file && built_in(what).is_none());
-    entry.filter(|entry| !user_programs::needs_path(*entry))
+    let protocol = protocol_names::protocol(catalogue, what).ok()?;
+    let is_scenario = protocol.info().is_built_in && built_in(what).is_some();
+    (!is_file && !is_scenario && !user_programs::needs_path(protocol)).then_some(protocol)
 }
 
 /// Like [`named`]. A protocol stands for a scenario with random faults of the kinds that it tolerates.

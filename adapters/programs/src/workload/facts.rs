@@ -1,5 +1,5 @@
 //! The facts that programs state as lines of JSON, such as `{"splitbrain": "leads", "epoch": 3}`, and their checks.
-//! `docs/reference/facts.md` describes them.
+//! `docs/guides/terminals.md#reported-events` describes them.
 
 mod algorithm;
 mod decisions;

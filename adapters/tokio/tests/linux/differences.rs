@@ -1,4 +1,4 @@
-//! The sequences whose results differ. `docs/reference/tokio-io.md` gives the reasons.
+//! The sequences whose results differ. `docs/guides/tokio.md` gives the reasons.
 
 pub struct Difference {
     pub sequence: &'static str,

@@ -108,7 +108,7 @@ fn the_results_differ_from_tokio_only_as_stated() {
 
 #[test]
 fn the_guide_states_each_difference() {
-    let guide = include_str!("../../../../docs/reference/tokio-io.md");
+    let guide = include_str!("../../../../docs/guides/tokio.md");
     for difference in DIFFERENCES {
         assert!(guide.contains(&format!("\n| {}", difference.row)), "{}", difference.row);
     }

@@ -1,4 +1,4 @@
-//! The products that `like` can name. Both follow their documents; docs/systems/dynamo.md lists the sources.
+//! The products that `like` can name. Both follow their documents; docs/systems/leaderless.md lists the sources.
 
 use harness::{Extension, Product};
 

@@ -1,4 +1,4 @@
-//! The times of a run that follow from `duration` and `settle`. `docs/reference/applications.md` has the time line.
+//! The times of a run that follow from `duration` and `settle`. `docs/guides/applications.md` has the time line.
 
 use sim_core::{Span, Time};
 

@@ -20,21 +20,21 @@ pub(crate) struct Options {
     /// script, or a Go or Cargo package. Required without `compose` or `terminals`.
     pub bin: Option<String>,
     /// One command for each node, as you would type it into a terminal. The nodes share localhost. See
-    /// docs/reference/terminals.md.
+    /// docs/guides/terminals.md.
     #[serde(default)]
     pub terminals: Vec<String>,
     /// The algorithm that the programs implement: `raft`, `paxos`, `multi-paxos`, `pbft`, `bully`, `ring`,
     /// `two-phase-commit` or `saga`. They must then keep the promises of that built-in protocol. See
-    /// docs/reference/terminals.md#the-algorithm.
+    /// docs/guides/terminals.md#the-algorithm.
     pub algorithm: Option<String>,
     #[serde(skip)]
     pub model: AlgorithmModel,
     /// Whether the programs persist their state. With `false`, a crashed node stays down. Default: `true`.
     pub disk: Option<bool>,
-    /// Lines to write to the standard input of the commands in `terminals`. See docs/reference/terminals.md#typing.
+    /// Lines to write to the standard input of the commands in `terminals`. See docs/guides/terminals.md#typing.
     #[serde(default)]
     pub typing: Vec<Typing>,
-    /// A compose file, or a list of them. Each of its services becomes a group. See docs/reference/compose.md.
+    /// A compose file, or a list of them. Each of its services becomes a group. See docs/guides/compose.md.
     pub compose: Option<Paths>,
     /// The archives from `docker save`, or OCI folders, that contain the images.
     pub images: Option<Paths>,
@@ -70,18 +70,18 @@ pub(crate) struct Options {
     /// a node counts as the leader until another one leads.
     pub follows: Option<String>,
     /// The name of each node as `{leader}` captures it from the logs, starting with n1. See
-    /// docs/reference/facts.md#patterns. Default: inferred from the logs, ports and arguments.
+    /// docs/guides/terminals.md#patterns. Default: inferred from the logs, ports and arguments.
     #[serde(default)]
     pub ids: Vec<String>,
     /// For Bully and Ring: the nodes from the lowest to the highest, such as `"n1 n3 n2"`. See
-    /// docs/reference/terminals.md#the-order-of-the-nodes. Default: from `ids`, or from the numbers in the commands.
+    /// docs/guides/terminals.md#the-order-of-the-nodes. Default: from `ids`, or from the numbers in the commands.
     pub order: Option<String>,
     /// The log patterns that are known to be right even if no line matches them, such as `["leads"]`. A missing line is
-    /// then a violation. See docs/reference/terminals.md#patterns-that-never-match.
+    /// then a violation. See docs/guides/terminals.md#patterns-that-never-match.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub proved_patterns: Vec<String>,
     /// A log pattern for the line that a node prints when it learns the chosen `{value}` of a `{slot}`. See
-    /// docs/reference/facts.md#patterns.
+    /// docs/guides/terminals.md#patterns.
     pub decides: Option<String>,
     /// A log pattern for the line that a node prints when it executes its next `{value}`. Use it instead of `decides`
     /// if the lines have no slot numbers.
@@ -107,7 +107,7 @@ pub(crate) struct Options {
     /// lines.
     pub log: Option<String>,
     /// The shard that a node belongs to. Leaders are checked separately for each shard; with `"{name}"`, each node is
-    /// its own shard. See docs/reference/facts.md#shards.
+    /// its own shard. See docs/guides/terminals.md#shards.
     pub shard: Option<String>,
     /// A regular expression for further log lines to show in each counterexample, such as `"[Rr]ollback"`.
     pub highlight: Option<String>,
@@ -137,7 +137,7 @@ pub(crate) struct Options {
     pub never: Vec<String>,
     /// The day on which the wall clocks start. Your certificates must be valid then. Default: `"2025-01-01"`.
     pub date: Option<String>,
-    /// The time of day at which the wall clocks start, in UTC. See docs/reference/swarm.md#periodic-jobs. Default:
+    /// The time of day at which the wall clocks start, in UTC. See docs/guides/applications.md#periodic-jobs. Default:
     /// `"23:59:00"` for an application with `nemesis.swarm`, so that periodic jobs are due after a minute; otherwise
     /// `"00:00:00"`.
     pub time: Option<String>,
@@ -156,7 +156,7 @@ pub(crate) struct Options {
     /// The client program, given in the same way as `bin`. It is required if there are clients.
     pub client: Option<String>,
     /// The HTTP request that stores a `{value}` at a `{key}`. Together with `get`, it replaces `client`. See
-    /// docs/reference/terminals.md#a-store-over-http.
+    /// docs/guides/terminals.md#a-store-over-http.
     pub put: Option<String>,
     /// The HTTP request that reads a `{key}`.
     pub get: Option<String>,
@@ -184,14 +184,14 @@ pub(crate) struct Options {
     /// Your own tests: shell commands that pass if they exit with 0.
     pub test: Option<Test>,
     /// The messages of assertions to ignore, such as one that forbids any disk error. See
-    /// docs/reference/applications.md#assertions.
+    /// docs/guides/applications.md#assertions.
     #[serde(default)]
     pub ignore_rules: Vec<String>,
     /// The versions of the server to which the fault `upgrade` can switch a node, by name.
     #[serde(default)]
     pub versions: BTreeMap<String, Version>,
     /// The commands that the fault `command` can run, by name: each is a shell command or a table. See
-    /// docs/reference/servers.md#members.
+    /// docs/guides/servers.md#members.
     #[serde(default)]
     pub actions: BTreeMap<String, super::actions::Written>,
 }

@@ -9,7 +9,7 @@ use sim_core::{Chance, Span, SpanRange};
 /// The workload: which operations the clients send.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[allow(missing_docs)] // `docs/reference/programs.md` describes them
+#[allow(missing_docs)] // `docs/guides/programs.md` describes them
 pub enum Workload {
     #[default]
     LinKv,

@@ -4,7 +4,7 @@
 //! | property | checker |
 //! |---|---|
 //! | each transaction has one final outcome (AC1, AC2) | [`AtomicCommitment`] |
-//! | it commits if and only if all votes are yes (AC3, AC4) | [`votes`] |
+//! | it commits if and only if all votes are yes (AC3, AC4) | `votes` |
 //! | data of transactions in doubt stays locked | [`doubts`] |
 //! | log records are on disk before messages are sent | [`write_ahead`] |
 //! | participants and clients get correct answers | [`answers`] |
