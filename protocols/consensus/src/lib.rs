@@ -8,9 +8,11 @@ pub mod fast_paxos;
 pub mod multi_paxos;
 #[cfg(feature = "paxos")]
 pub mod paxos;
-#[cfg(any(feature = "raft", feature = "paxos", feature = "zab", feature = "baselines"))]
+#[cfg(any(feature = "raft", feature = "paxos"))]
 pub mod places;
+#[cfg(any(feature = "raft", feature = "paxos", feature = "zab", feature = "baselines"))]
 mod properties;
+#[cfg(any(feature = "raft", feature = "paxos"))]
 mod quorums;
 #[cfg(feature = "raft")]
 pub mod raft;
