@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { after, before, test } from "node:test";
 import { deflateRawSync } from "node:zlib";
 import { decompress } from "fzstd";
@@ -31,7 +31,7 @@ function onPage(name, look, options = { hash: "#edit" }) {
     try {
       if (!options.isEndless) await idle(page);
       await look(page, mkdtempSync(join(root, "case-")));
-      assert.deepEqual([page.faults, page.asked.filter((url) => !url.startsWith("blob:") && !/^file:.*\/(playground|raft)\.html/.test(url))], [[], []]);
+      assert.deepEqual([page.faults, page.asked.filter((url) => !url.startsWith("blob:") && !/^file:.*\/playground\.html/.test(url))], [[], []]);
     } finally {
       await page.context().close();
     }
@@ -266,7 +266,8 @@ onPage("a link opens the same comparison, and the same failure", async (page) =>
 onPage("a search in the user's scenario adds random faults, and keeps its text", async (page) => {
   await edited(page, SMALL.replace('"2s"', '"8s"'));
   await chosen(page, "bug", "vote-not-persisted");
-  assert.equal((await pressed(page, "Run")).code, 0);
+  // The bug needs a crash, so these runs do not test it.
+  assert.equal((await pressed(page, "Run")).code, 3);
   assert.equal((await pressed(page, "Find it with random faults")).code, 1);
   assert.equal(await editor(page).inputValue(), SMALL.replace('"2s"', '"8s"'));
   await pressed(page, "Edit that run");
@@ -519,6 +520,7 @@ onPage("a link has the result of a typed command", async (page) => {
   for (const line of ["run scenario.toml --seeds 3 --report mine.html", "run scenario.toml --seeds 4"]) {
     assert.equal((await typed(page, line)).code, 0);
     await button(page, "Share").click();
+    await page.waitForFunction(() => document.querySelector('[aria-label="The link"]')?.value === location.href);
     const other = await openTab(page, new URL(await page.getByLabel("The link").inputValue()).hash);
     assert.deepEqual([await verdict(other), await other.inputValue("[name=command]")], [await verdict(page), line]);
     await other.close();
@@ -593,7 +595,7 @@ onPage("an endless scenario shows its progress, and can be stopped", async (page
   await edited(page, SMALL);
   assert.equal((await pressed(page, "Run")).code, 0);
   await editor(page).fill(`${SMALL}# changed`);
-  await page.getByText("the earlier version").waitFor();
+  await page.getByText("This result is for the earlier version").waitFor();
 });
 
 onPage("what needs the installed program says so", async (page) => {

@@ -164,6 +164,14 @@ fn cell(
     let mut untested = Vec::new();
     if rules.has_servers {
         untested.extend(summary.judgement().checks.into_iter().filter(Check::withholds));
+
+        // The matrix asks what holds beyond the fault model too, so a promise that these faults lift is still a test.
+        let mut lifted =
+            summary.properties.iter().filter(|it| !it.promised && !it.is_never_promised);
+        if lifted.any(|property| property.not_judged != summary.seeds.run) {
+            untested.retain(|check| check.name != Check::PROMISES);
+        }
+
         if runner.scenario.nemesis.is_some() && cell.struck == 0 {
             untested.push(Check::open(Source::Runs, "faults", "none occurred"));
         }

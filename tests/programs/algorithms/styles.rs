@@ -273,6 +273,9 @@ fn long_the_matrix_says_what_a_program_survives() {
     );
     cluster.command("replay cluster.toml+faults@restarts --seed 0").ended(1);
 
+    // Bully promises nothing under message loss, but its properties are checked there too.
+    assert!(!table.contains("not judged"), "{table}");
+
     let untested = cluster.without("leads").without("follows");
     let result =
         untested.command("compare --matrix cluster.toml --seeds 1..2 --format json").json();

@@ -78,7 +78,7 @@ export class NextSteps {
     });
   }
 
-  /** `run` is the run that the report shows, and `side` the place of its contender. */
+  /** The next steps if nothing has failed. `run` is the run that the report shows, and `side` the place of its contender. */
   afterPass(state: State, checked: Checked, run: Shown, side: number): HTMLElement[] {
     if (state.view === "find") {
       // The report has its own explanation of a failure that is expected, or not promised.

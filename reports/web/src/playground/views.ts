@@ -120,7 +120,7 @@ export class Views {
     else if (outcome.code === null) controls.push(this.againButton());
     else if (page === undefined) controls.push(this.editButton());
     else if (page.run === undefined) controls.push(...this.next.afterComparison(state, checked, outcome.code === 0 && !outcome.verdicts[0]?.is_expected));
-    else if (outcome.code === 0) controls.push(...this.next.afterPass(state, checked, page.run, outcome.pages.indexOf(page)));
+    else if (outcome.code === 0 || outcome.code === 3) controls.push(...this.next.afterPass(state, checked, page.run, outcome.pages.indexOf(page)));
     this.result.offer(...controls);
   }
 

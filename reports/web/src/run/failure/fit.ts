@@ -15,6 +15,7 @@ const STORY_SIZES = [
   { letters: 12, row: 25, drawing: 27, spare: 0 },
   { letters: 12, row: 23, drawing: 24, spare: 0 },
   { letters: 11, row: 22, drawing: 24, spare: 0 },
+  { letters: 11, row: 18, drawing: 20, spare: 0 },
 ];
 
 /** `width` is in percent of the page. */
