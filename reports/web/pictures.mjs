@@ -23,7 +23,7 @@ function command(...words) {
 function failureOfReadme() {
   const readme = readFileSync(join(root, "README.md"), "utf8");
   writeFileSync(join(folder, "split.toml"), readme.match(/```toml split\.toml\n(.*?)```/s)[1]);
-  const [, words] = readme.match(/^splitbrain (replay split\.toml .*--report failure\.html)/m);
+  const [, words] = readme.match(/^\$ splitbrain (replay split\.toml .*--report failure\.html)/m);
   command(...words.split(" "));
   return join(folder, "failure.html");
 }

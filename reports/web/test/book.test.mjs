@@ -47,7 +47,7 @@ describe("the book", { skip: book === undefined }, () => {
     await page.click("#mdbook-search-toggle");
     await page.waitForFunction(() => window.search?.index);
     await page.locator("#mdbook-searchbar").pressSequentially("sbatch");
-    await page.click('#mdbook-searchresults a[href*="cluster.html?highlight=sbatch"]');
+    await page.click('#mdbook-searchresults a[href*="ci.html?highlight=sbatch"]');
     assert.equal(await page.locator("main mark").first().innerText(), "sbatch");
   });
 });
