@@ -34,6 +34,15 @@ fn a_transfer_takes_effect_as_its_result_says() {
 }
 
 #[test]
+fn a_late_last_read_hides_no_impossible_read_that_ends_after_it() {
+    let text = line("read", "[100 100]", [1, 2])
+        + &line("transfer", "[0 1 30]", [3, 4])
+        + &line("read", "[99 101]", [5, 8])
+        + &line("read", "[100 100]", [6, 7]);
+    assert_eq!(judged(&text).anomalies.concat(), "unexplained-balance");
+}
+
+#[test]
 fn transfers_need_known_balances_before_them() {
     let text =
         line("transfer", "[0 1 30]", [1, 2]) + &line("read", "[100 100] :final true", [3, 4]);

@@ -64,6 +64,7 @@ pub(crate) fn judge(task: &Task<'_>, indices: &[usize], reads: &[usize]) -> Resu
     // Without a final read, the last one is the only evidence that no transfer is lost.
     let has_final = reads.iter().any(|read| all[*read].is_final);
     let mut worst = Finding::default();
+    let mut has_reached_limit = false;
     let mut waiting = transfers.iter().peekable();
     for &read in reads {
         while let Some(transfer) = waiting.next_if(|next| all[next.index].call < all[read].end) {
@@ -73,7 +74,7 @@ pub(crate) fn judge(task: &Task<'_>, indices: &[usize], reads: &[usize]) -> Resu
 
         // After one search has reached its limit, only a read that must be recent is worth another.
         let must_be_recent = all[read].is_final || (!has_final && read == last);
-        if worst.verdict == Verdict::Unknown && !must_be_recent {
+        if has_reached_limit && !must_be_recent {
             continue;
         }
 
@@ -93,7 +94,10 @@ pub(crate) fn judge(task: &Task<'_>, indices: &[usize], reads: &[usize]) -> Resu
             }
             (Verdict::Holds, false) if must_be_recent => worst = lost_or_late(task, read),
             (Verdict::Holds, false) => {}
-            _ => worst = too_hard(task, read),
+            _ => {
+                has_reached_limit = true;
+                worst = too_hard(task, read);
+            }
         }
     }
 
