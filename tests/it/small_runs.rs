@@ -41,6 +41,17 @@ fn batches_with_the_same_first_request_have_different_texts() {
 }
 
 #[test]
+fn a_change_of_members_among_random_requests_has_its_own_messages() {
+    let rest = "raft.voters = 3\nclients = { count = 2, others-random = true }\n\
+        operations = [{ at = '1s', client = 'c1', do = 'members n1 n2 n3 n4 n5' }]";
+    let summary = room("raft", 5, rest).run("run s.toml --format json").ended(0).json();
+
+    // Four followers receive and acknowledge the joint configuration, and then the new one.
+    let change = &summary["small-run"]["operations"][0];
+    assert!(change["messages"].as_u64().unwrap() >= 16, "{change}");
+}
+
+#[test]
 fn the_tables_of_many_elections_stay_short() {
     let room = room("ring", 4, "faults = [{ at = '1s', cut = 'n4 > rest', for = 'forever' }]");
     let report = room.run("run s.toml").ended(3).out;

@@ -1,6 +1,6 @@
 //! Messages, records on disk, and timers.
 
-use super::log::{Entry, Index, Term};
+use super::log::{Entry, Index, Payload, Term};
 use super::snapshot::{Snapshot, SnapshotId};
 use common::piece::Piece;
 use serde::Serialize;
@@ -188,9 +188,12 @@ impl<S: Service> Message<S> {
         let Message::AppendEntries(append) = self else { return Purpose::Inherited };
         let mut requests = Vec::new();
         for entry in append.entries.iter() {
-            if let super::log::Payload::Request(request) = &entry.payload {
-                requests.push(request.id);
-            }
+            let request = match &entry.payload {
+                Payload::Nothing => None,
+                Payload::Request(request) => Some(request),
+                Payload::Members(change) => change.request.as_ref(),
+            };
+            requests.extend(request.map(|request| request.id));
         }
         Purpose::Requests(requests)
     }
