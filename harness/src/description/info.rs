@@ -272,12 +272,12 @@ impl ProtocolInfo {
         if kind.is_for_servers() && !is_taken && !self.adapter.runs_servers() {
             return Some(match kind.counts_as() {
                 FaultKind::Crash => {
-                    "it is only for unmodified programs; the nearest fault is `crash` with disk = \"kept\""
+                    "it is only for the protocol `server`; the nearest fault is `crash` with disk = \"kept\""
                 }
                 FaultKind::Pause => {
-                    "it is only for unmodified programs; the nearest fault is `pause`"
+                    "it is only for the protocol `server`; the nearest fault is `pause`"
                 }
-                _ => "it is only for unmodified programs",
+                _ => "it is only for the protocol `server`",
             });
         }
         let twins = (self.is_foreign && kind == FaultKind::Twins).then_some(NO_TWINS);
