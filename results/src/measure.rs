@@ -94,6 +94,24 @@ impl Measure {
     }
 }
 
+/// The measures that are a share of a whole, and so lie between 0 and 1. Reports show them in percent.
+pub const SHARES: [&str; 14] = [
+    "abort-rate",
+    "availability",
+    "busiest-share",
+    "failed-probes",
+    "overlap",
+    "refusal-rate",
+    "residue",
+    "stale-10-to-100ms",
+    "stale-over-100ms",
+    "stale-share",
+    "stale-under-10ms",
+    "success-rate",
+    "under-fault",
+    "unserved-calls",
+];
+
 impl Measure {
     /// Whether it has one value in each run, and is a distribution only over several runs.
     pub fn is_once_per_run(&self) -> bool {

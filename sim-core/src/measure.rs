@@ -24,7 +24,7 @@ mod transactions;
 
 pub use histogram::Histogram;
 pub use results::measure::{
-    Better, Headline, MEASURES, Measure, OwnMeasure, Stake, Unit, with_own,
+    Better, Headline, MEASURES, Measure, OwnMeasure, SHARES, Stake, Unit, with_own,
 };
 
 use crate::VecSet;

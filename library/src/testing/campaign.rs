@@ -53,7 +53,7 @@ impl Campaign {
             subject,
             known.bugs,
         )?;
-        if let Some(why) = runner.impossible_fault() {
+        if let Some(why) = runner.why_untestable() {
             panic!("\n{why}");
         }
         self.search(known, runner, text)

@@ -3,7 +3,7 @@
 use super::rows::Source;
 use super::series::{Series, is_significant};
 use crate::text::measure_ranking;
-use crate::text::measure_tables::{SHARES, quantity, too_few};
+use crate::text::measure_tables::{quantity, too_few};
 use crate::verdict::listed;
 use crate::words::{counted, either};
 use results::compared::median::FEWEST;
@@ -12,6 +12,7 @@ use results::compared::table::{Cell, Row, Tone};
 use results::compared::{Compared, Contender, Survival};
 use results::judge::State;
 use results::measure::Better;
+use results::measure::SHARES;
 use results::outage::{Cause, End};
 use results::outcome::Verdict;
 use results::summary::{SeedViolation, Summary};

@@ -4,13 +4,9 @@ use crate::colour::{DIM, NAME, WARN};
 use crate::layout::Layout;
 use crate::text::{Details, measure_ranking};
 use crate::words::{self, brief, count, cut, join, pad, width, wrap};
-use results::measure::{OwnMeasure, Stake};
+use results::measure::{OwnMeasure, SHARES, Stake};
 use results::summary::{MeasureSummary, OpenWaits, Summary};
 use results::{CompactSort, Span};
-
-/// The measures that are shown in percent.
-pub(crate) const SHARES: [&str; 6] =
-    ["overlap", "under-fault", "availability", "success-rate", "abort-rate", "refusal-rate"];
 
 /// The width of a number.
 const NUMBER: usize = 8;

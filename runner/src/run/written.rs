@@ -1,21 +1,42 @@
-//! The faults that a scenario names: which of them cannot occur, and which had no effect in a run.
+//! The faults and expectations that a scenario names: which of them no run can test, and which faults a run has not tested.
 
 use super::{Case, Runner};
-use scenarios::format::{Count, FaultKinds, FaultLine, What};
+use scenarios::format::{Count, FaultKinds, FaultLine, Quantity, What};
 use scenarios::nemesis::{self, ClusterInfo};
 use sim_core::fault::{FaultKind, Lasts, PlannedFault, Random};
 use sim_core::judge::{Check, Source};
+use sim_core::measure::SHARES;
 use sim_core::outcome::Outcome;
 
 impl Runner<'_> {
-    /// Says which fault of the scenario can occur in no run, and what to write instead. A stored failure must replay as
-    /// it was, so only the commands that try new seeds refuse such a fault.
+    /// Says which part of the scenario no run can test, and what to write instead. A stored failure must replay as it
+    /// was, so only the commands that try new seeds refuse such a scenario.
     #[doc(hidden)]
-    pub fn impossible_fault(&self) -> Option<String> {
+    pub fn why_untestable(&self) -> Option<String> {
         if self.regression().is_some() {
             return None;
         }
+        self.impossible_fault().or_else(|| self.impossible_share())
+    }
 
+    /// Finds a percentage without its sign: `abort-rate = "< 5"` would hold in every run.
+    fn impossible_share(&self) -> Option<String> {
+        let expect = &self.scenario.expect;
+        for wanted in expect.each.iter().chain(&expect.all) {
+            if SHARES.contains(&wanted.measure.as_str())
+                && let Some(Quantity::Number(number)) = wanted.bound.limit()
+                && number > 1.0
+            {
+                return Some(format!(
+                    "`{wanted}` compares a share with {number}, but a share is between 0 and 1; \
+                     for a percentage, write {number}%"
+                ));
+            }
+        }
+        None
+    }
+
+    fn impossible_fault(&self) -> Option<String> {
         let protocol = self.protocol.name();
         for line in &self.scenario.faults {
             let name = name_of(line);
@@ -121,7 +142,7 @@ impl Runner<'_> {
         }
     }
 
-    /// Adds an open check for each fault of the scenario that has had no effect in this run.
+    /// Adds an open check for each fault of the scenario that this run has not tested as it is written.
     pub(super) fn add_faults_without_effect(&self, case: &Case<'_>, outcome: &mut Outcome) {
         // Nobody wrote the faults of a regression, and a fix can change which of them have an effect.
         if self.regression().is_some() {
@@ -139,6 +160,19 @@ impl Runner<'_> {
                 let check =
                     Check::open(Source::Fault, &name_of(line), "only a restart shows its effect");
                 outcome.untested.push(check.advising("add a `crash` of the node after it"));
+                continue;
+            }
+
+            // A fault that heals early is gentler than the scenario says.
+            let heal = case.plan.heal;
+            let is_cut_short = |fault: &PlannedFault| match fault.lasts {
+                Lasts::For(span) => fault.at + span > heal,
+                Lasts::UntilHealed | Lasts::Forever => false,
+            };
+            if planned.clone().count() > 0 && planned.clone().all(is_cut_short) {
+                let why = "the end of `duration` healed it early";
+                let check = Check::open(Source::Fault, &name_of(line), why);
+                outcome.untested.push(check.advising("use a longer `duration` or a shorter `for`"));
                 continue;
             }
 

@@ -376,12 +376,15 @@ pub(crate) fn show(unit: Unit, statistic: Option<Statistic>, value: u64) -> Stri
 /// A measured value as text, with all digits if the rounded value would be on the other side of the limit.
 pub(crate) fn show_beside_limit(wanted: &MetricBound, unit: Unit, value: u64) -> String {
     let short = show(unit, wanted.statistic, value);
+    let is_percentage =
+        unit == Unit::Ratio && matches!(wanted.bound.limit(), Some(Quantity::Percent(_)));
     match quantity(unit, wanted.statistic, value) {
         Quantity::Time(span) => {
             let misleads =
                 |shown: Span| is_met(wanted, unit, shown.0) != is_met(wanted, unit, value);
             if short.parse().is_ok_and(misleads) { span.to_string() } else { short }
         }
+        _ if is_percentage => format!("{}%", value as f64 / 10.0),
         other => {
             let misleads = |shown: f64| {
                 wanted.bound.holds(Quantity::Number(shown)) != wanted.bound.holds(other)

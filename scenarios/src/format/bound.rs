@@ -95,6 +95,14 @@ impl Bound {
         measured.amount() <= limit && self.holds(measured) == Some(false)
     }
 
+    /// Its only value, or the upper one of two; `None` for a formula.
+    pub fn limit(&self) -> Option<Quantity> {
+        match *self {
+            Bound::Is(_, value) | Bound::Within(_, value) => Some(value),
+            Bound::ClosedForm { .. } => None,
+        }
+    }
+
     /// Whether the bound is a time; `None` for a formula, which fits any quantity.
     pub fn of_time(&self) -> Option<bool> {
         match self {

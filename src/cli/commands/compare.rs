@@ -44,7 +44,7 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, Error> {
     }
     let members = variants::select(app, &sources, &args.subjects)?;
     app.junit.expect(members.iter().map(Member::name));
-    variants::check_faults(app, &members)?;
+    variants::check_testable(app, &members)?;
     let runners = runners(app, args, &sources)?;
 
     let mut compared = run_contenders(app, args, &sources, &runners)?;

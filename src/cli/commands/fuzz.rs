@@ -35,7 +35,7 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, Error> {
     let sources = campaign::sources(app, &args.scenarios, &args.subjects.protocol)?;
     let members = variants::select(app, &sources, &args.subjects)?;
     app.junit.expect(members.iter().map(Member::name));
-    variants::check_faults(app, &members)?;
+    variants::check_testable(app, &members)?;
     regressions::check_folder(&args.regressions)?;
     let Stage { targets, texts, corpora } = stage(app, args, &members)?;
 

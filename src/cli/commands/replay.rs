@@ -133,7 +133,7 @@ fn replay_seed(app: &App, task: &Task<'_>) -> Result<Exit, Error> {
     })?;
 
     let members = variants::select(app, std::slice::from_ref(&source), &args.subjects)?;
-    variants::check_faults(app, &members)?;
+    variants::check_testable(app, &members)?;
     if !args.views.is_empty() {
         single_run::warn_of_last(app, members.len(), "each output file");
     }

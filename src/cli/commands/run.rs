@@ -62,7 +62,7 @@ pub(super) fn run_all(
     let members = variants::select(app, sources, subjects)?;
     app.junit.expect(members.iter().map(Member::name));
     variants::check_bugs(app, &members, &subjects.bug)?;
-    variants::check_faults(app, &members)?;
+    variants::check_testable(app, &members)?;
     regressions::check_folder(&args.regressions)?;
     for member in &members {
         let suffix = member.suffix(sources.len());

@@ -107,17 +107,15 @@ pub(crate) fn check_bugs(app: &App, members: &[Member<'_>], bugs: &[String]) -> 
     Err(format!("none of the selected protocols has the bug `{bug}`; `list bugs` shows theirs"))
 }
 
-/// Checks that each fault of a scenario can occur, at least for one of its protocols or variants.
+/// Checks that each fault and expectation of a scenario can be tested, at least for one of its protocols or variants.
 ///
 /// # Errors
 ///
 /// If one cannot.
-pub(crate) fn check_faults(app: &App, members: &[Member<'_>]) -> Result<(), String> {
+pub(crate) fn check_testable(app: &App, members: &[Member<'_>]) -> Result<(), String> {
     for members in members.chunk_by(|member, next| std::ptr::eq(member.source, next.source)) {
         let mut problems = members.iter().map(|Member { source, scenario, subject }| {
-            Runner::new(app.catalogue, &source.name, scenario, subject, &[])
-                .ok()?
-                .impossible_fault()
+            Runner::new(app.catalogue, &source.name, scenario, subject, &[]).ok()?.why_untestable()
         });
         if let Some(Some(why)) = problems.next()
             && problems.all(|problem| problem.is_some())

@@ -58,6 +58,25 @@ fn a_fault_needs_an_effect_even_if_another_one_has_it() {
 }
 
 #[test]
+fn a_fault_must_last_as_long_as_it_says() {
+    let crash = |times| raft(&format!("faults = [{{ crash = 'n1', {times} }}]"));
+    assert_untested(&crash("at = '3s', for = '10s'"), "", "fault 1 (crash)");
+    run(&crash("at = '3s', for = '1s'"), "run s.toml").ended(0);
+
+    // One whole repetition is enough.
+    run(&crash("at = '1s', every = '2500ms', for = '1s'"), "run s.toml").ended(0);
+}
+
+#[test]
+fn a_share_is_reported_as_its_limit_is_written() {
+    for (limit, measured) in [("> 99%", "100%"), ("> 0.99", "1")] {
+        let scenario = raft(&format!("expect.all.success-rate = '{limit}'"));
+        let report = run(&scenario, "run s.toml").ended(0).json();
+        assert_eq!(report["expectations"][0]["measured"], measured);
+    }
+}
+
+#[test]
 fn fewer_seeds_leave_a_fault_pending_unless_the_time_was_too_short() {
     let scenario = raft("faults = [{ on = 'installs', crash = 'doer', for = '1s' }]");
     let report = run(&scenario, "run s.toml --seeds 2").ended(0).json();
@@ -116,6 +135,8 @@ fn what_no_run_could_test_is_refused() {
         (&forge, "", "Byzantine::lies"),
         (&byzantine, "", "write nodes = 4"),
         (&harmless, "", "its rate is 0"),
+        (&raft("expect.all.abort-rate = '< 5'"), "", "write 5%"),
+        (&raft("expect.each.busiest-share = '0..90'"), "", "write 90%"),
         (&split(), "--bug noop-over-accepted", "noop-over-accepted"),
         (&split(), "--protocol raft,pbft", "does not run pbft"),
         (&split(), "--regressions regresions", "does not exist"),
