@@ -1,4 +1,4 @@
-//! The faults and expectations that a scenario names: which of them no run can test, and which faults a run has not tested.
+//! The faults and expectations of a scenario: which of them no run can test, and which faults a run has not tested.
 
 use super::{Case, Runner};
 use scenarios::format::{Count, FaultKinds, FaultLine, Quantity, What};
