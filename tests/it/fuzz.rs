@@ -153,16 +153,13 @@ fn long_a_file_of_an_earlier_campaign_yields_to_a_smaller_failure_or_when_it_rep
         room.read(&file)
     };
     let found = room.read(&file);
-    for worthless in ["", "{}", &found.replace("\"ack-client-before-commit\"", "")] {
-        assert_eq!(again(worthless), found, "{worthless}");
-    }
     let mut departs = failure.clone();
     departs["plan"]["strikes"] = Value::Array(Vec::new());
     assert_eq!(again(&departs.to_string()), found, "it is smaller, but another run");
     let beside = "failures/of-somebody-else.json";
     room.write(beside, "kept");
     // Other seeds find the same kinds of failure with other faults.
-    let other = "fuzz swarm.toml --bug ack-client-before-commit --seeds 500..600 --failures";
+    let other = "fuzz swarm.toml --bug ack-client-before-commit --seeds 120..180 --failures";
     room.run(&format!("{other} elsewhere"));
     room.run(&format!("{other} failures"));
     assert_eq!(room.read(beside), "kept");

@@ -69,7 +69,11 @@ fn long_a_worker_that_reads_half_written_files_is_caught() {
         &python(&room, &code.replace("FIRST", "f'{n}.job'"), &[]).ended(1).out,
         &["a job is whole"],
     );
-    python(&room, &code.replace("FIRST", "'new'"), &["nemesis.kinds = ['kill', 'crash']"]).ended(0);
+    let faults = [
+        "nemesis.kinds = ['kill', 'crash']",
+        "faults = [{ at = '7s', crash = 'web', for = '100ms' }]",
+    ];
+    python(&room, &code.replace("FIRST", "'new'"), &faults).ended(0);
     let copied = room.run("--allow compose.yaml run s.toml --seeds 4 --jobs 1 --twice -v").ended(0);
     has(&copied.err, &["both runs of every seed were identical", "from a copy"]);
     assert!(!copied.err.contains(" 0 from a copy"), "{}", copied.err);

@@ -199,8 +199,10 @@ fn long_a_witness_accepts_each_wording_but_only_while_it_fails() {
 fn accept_like_a_real_bug(room: &Room, planted: &str) {
     let swarm = scenarios::library::named("two-phase-commit/swarm").expect("a scenario").text;
     room.write("s.toml", swarm);
-    let found =
-        room.run(&format!("fuzz s.toml --seeds 60 --bug {planted} --format json")).ended(1).json();
+
+    // A bug can violate several properties first, and each needs its entry. So search the seeds of the test.
+    let search = format!("fuzz s.toml --seeds 1080..+40 --bug {planted} --format json");
+    let found = room.run(&search).ended(1).json();
 
     let mut scenario = swarm.to_owned();
     for (number, bug) in found["bugs"].as_array().expect("bugs").iter().enumerate() {

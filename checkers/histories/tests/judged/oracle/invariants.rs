@@ -110,6 +110,7 @@ fn banking(rng: &mut Rng) -> (String, Vec<Banking>, Vec<Banking>) {
 fn bank_transfers() {
     for knows_opening in [true, false] {
         let set = |set: &mut histories::Options| {
+            set.model = Some(Model::Bank);
             set.allow_negative = true;
             set.initial = if knows_opening { "[20 20 20]" } else { "60" }.parse().unwrap();
         };
