@@ -34,8 +34,13 @@ use std::sync::atomic::AtomicBool;
 type Tried = Result<bool, String>;
 
 /// The streams and the numbers of scenarios that have once violated a law.
-const REGRESSIONS: [(u64, u64); 4] =
-    [(3, 20_270_102_861), (3, 20_270_103_431), (3, 20_270_103_732), (5, 20_270_102_797)];
+const REGRESSIONS: [(u64, u64); 5] = [
+    (3, 20_270_102_861),
+    (3, 20_270_103_431),
+    (3, 20_270_103_732),
+    (5, 20_270_102_797),
+    (8, 20_270_110_723),
+];
 
 /// Tries a law on generated scenarios. The full tests take ten times `quick`.
 fn for_all(stream: u64, quick: u64, law: fn(&mut Rng) -> Tried) {

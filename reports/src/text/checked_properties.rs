@@ -351,13 +351,7 @@ pub(super) fn expected(expectation: &Expectation, run: u64) -> Row {
 /// Returns what was measured for a limit, and its result. `run` is the number of runs.
 fn describe_limit(expectation: &Expectation, run: u64) -> (String, String) {
     let measured = measured(expectation);
-    let Some(met) = expectation.met else {
-        let result = match expectation.needs {
-            Some(_) => needs_more(expectation),
-            None => "not judged".to_owned(),
-        };
-        return (measured, result);
-    };
+    let Some(met) = expectation.met else { return (measured, needs_more(expectation)) };
 
     let kind = stored_text::measured(&expectation.measured);
     let answer = if met { MET.to_owned() } else { format!("{NOT_MET}{}", missed_in(expectation)) };
@@ -385,10 +379,10 @@ fn missed_in(expectation: &Expectation) -> String {
     expectation.missed_by.map(|seed| format!(" (fails in seed {seed})")).unwrap_or_default()
 }
 
-/// Says how many runs an expectation needs for a verdict.
+/// The result of an open expectation: how many runs it needs for a verdict, if more runs would give one.
 fn needs_more(expectation: &Expectation) -> String {
     match expectation.needs {
         Some(needs) => format!("needs {} runs", count(needs)),
-        None => "needs more seeds".to_owned(),
+        None => "not judged".to_owned(),
     }
 }

@@ -254,11 +254,19 @@ impl SummaryBuilder {
     fn of_breaks(&self, property: &str, needs: Option<u64>) -> Expectation {
         let counts = self.properties.get(property);
         let failed = counts.map_or(0, |counts| counts.broken + counts.unpromised);
+        let undecided = counts.map_or(0, |counts| counts.unknown);
+        let mut measured = format!("failed in {failed} of {} seeds", self.counts.run);
+        if undecided > 0 {
+            measured += &format!(", and was undecided in {undecided}");
+        }
+
+        // The violation may be in a run whose check has reached its limit.
+        let is_open = needs.is_some() || undecided > 0;
         Expectation {
             scope: "breaks".into(),
             text: property.to_owned(),
-            measured: format!("failed in {failed} of {} seeds", self.counts.run),
-            met: if failed > 0 { Some(true) } else { needs.is_none().then_some(false) },
+            measured,
+            met: if failed > 0 { Some(true) } else { (!is_open).then_some(false) },
             seeds: failed,
             missed_by: None,
             needs: needs.filter(|_| failed == 0),

@@ -290,7 +290,10 @@ fn sized_an_undecided_check_neither_raises_an_alarm_nor_hides_a_failure() {
         }
         let is_required = undecided.promised || !scenario.expect.holds.is_empty();
         if is_required || whole.verdict() == Verdict::Broken {
-            demand(limited.verdict() >= Verdict::Unknown, "it passes despite the limit", &made)?;
+            // An expected violation that no check could show is an untested expectation.
+            let expects_violation = !scenario.expect.breaks.is_empty();
+            let least = if expects_violation { Verdict::NotJudged } else { Verdict::Unknown };
+            demand(limited.verdict() >= least, "it passes despite the limit", &made)?;
         }
         Ok(true)
     });
