@@ -32,8 +32,11 @@ fn sized_all_commands_agree() {
         }
         demand(result("merge 2.json 1.json --no-shrink")? == run, "merge = run", made)?;
         if !scenario.variants.is_empty() {
-            return demand(result("compare s.toml")?.0 == run.0, "compare = run", made)
-                .map(|()| true);
+            // The extra runs of `compare` can find a planted bug that the scenario's own runs miss.
+            let code = result("compare s.toml")?.0;
+            let has_bug = scenario.subjects.iter().any(|it| made[&*it.protocol]["bugs"].is_array());
+            let agrees = code == run.0 || has_bug && code == Some(1);
+            return demand(agrees, "compare = run", made).map(|()| true);
         }
         demand(page(&room.read("r.html"))["head"]["verdict"] == run.1[0], "the page = run", made)?;
         let seed = format!("s.toml --seed {}", scenario.own_seeds().start);
