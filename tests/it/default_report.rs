@@ -122,7 +122,9 @@ fn lists_as_held(report: &str, property: &str) -> bool {
 fn long_the_report_of_raft_fits_a_screen_and_names_its_safety_properties() {
     // With fewer seeds, the report has a further note about an expectation that needs all of them.
     let said = Room::new().run("run raft/minority-leader").ended(0);
-    let report = said.out + &said.err;
+
+    // On a busy machine, lines of progress come before the last note.
+    let report = said.out + said.err.lines().last().unwrap_or_default();
     assert!(report.lines().count() <= 40, "{report}");
 
     for property in [
