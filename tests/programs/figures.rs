@@ -58,7 +58,8 @@ fn success_rate(room: &Room, keys: &str) -> f64 {
     assert_eq!(result["seeds"]["broken"], 0, "{keys}");
 
     let measured = result["expectations"][0]["measured"].as_str().expect("a text");
-    measured.parse().expect("a share")
+    let percent: f64 = measured.trim_end_matches('%').parse().expect("a percentage");
+    percent / 100.0
 }
 
 fn long_an_outage_costs_a_server_and_a_model_the_same_share_of_requests() {
