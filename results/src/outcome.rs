@@ -75,6 +75,16 @@ pub struct NoEffect {
     pub why: String,
 }
 
+/// The start of a fault that had waited for its event or its target.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Waited {
+    pub id: FaultId,
+    pub until: Time,
+    /// The node that caused the event.
+    pub doer: Option<crate::NodeId>,
+}
+
 /// The samples of a measure, in its unit.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Samples(pub Vec<u64>);
@@ -153,6 +163,9 @@ pub struct FaultLog {
     pub counts: FaultCounts,
     /// The faults without an effect.
     pub no_effect: Vec<NoEffect>,
+    /// The faults that started only after they had waited.
+    #[doc(hidden)]
+    pub waited: Vec<Waited>,
     /// The faults whose crash points the seed has chosen, each with the time, the node and the name of its point.
     #[doc(hidden)]
     pub crash_points: Vec<(FaultId, Time, crate::NodeId, String)>,

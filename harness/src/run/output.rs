@@ -32,6 +32,7 @@ pub(super) fn outcome(findings: Findings<'_>, judged: &HistoryVerdict) -> Outcom
         faults: FaultLog {
             counts: env.fault_counts().clone(),
             no_effect: env.without_effect(),
+            waited: env.waited().to_vec(),
             seen: env.seen(),
             ..FaultLog::default()
         },

@@ -7,6 +7,7 @@ use sim_core::fault::{FaultKind, Lasts, PlannedFault, Random};
 use sim_core::judge::{Check, Source};
 use sim_core::measure::SHARES;
 use sim_core::outcome::Outcome;
+use std::collections::BTreeMap;
 
 impl Runner<'_> {
     /// Says which part of the scenario no run can test, and what to write instead. A stored failure must replay as it
@@ -149,6 +150,12 @@ impl Runner<'_> {
             return;
         }
 
+        let starts = BTreeMap::from_iter(outcome.faults.waited.iter().map(|it| (it.id, it.until)));
+        let heals_early = |fault: &PlannedFault| match fault.lasts {
+            Lasts::For(span) => *starts.get(&fault.id).unwrap_or(&fault.at) + span > case.plan.heal,
+            Lasts::UntilHealed | Lasts::Forever => false,
+        };
+
         for line in &case.scenario.faults {
             let no_effect =
                 outcome.faults.no_effect.iter().filter(|no_effect| no_effect.id.fault == line.id);
@@ -163,13 +170,11 @@ impl Runner<'_> {
                 continue;
             }
 
-            // A fault that heals early is gentler than the scenario says.
-            let heal = case.plan.heal;
-            let is_cut_short = |fault: &PlannedFault| match fault.lasts {
-                Lasts::For(span) => fault.at + span > heal,
-                Lasts::UntilHealed | Lasts::Forever => false,
-            };
-            if planned.clone().count() > 0 && planned.clone().all(is_cut_short) {
+            // A fault that heals early is gentler than the scenario says. One whole repetition is enough.
+            let has_missed = |fault: &PlannedFault| no_effect.clone().any(|it| it.id == fault.id);
+            if planned.clone().any(heals_early)
+                && planned.clone().all(|fault| heals_early(fault) || has_missed(fault))
+            {
                 let why = "the end of `duration` healed it early";
                 let check = Check::open(Source::Fault, &name_of(line), why);
                 outcome.untested.push(check.advising("use a longer `duration` or a shorter `for`"));

@@ -12,6 +12,7 @@ use crate::fault::{
 use crate::marks::ActiveChoice;
 use crate::network::{LinkFault, LinkSet, Traffic};
 use crate::observe::{FaultPhase, FaultStep, Lost, LostTo, Partition};
+use crate::outcome::Waited;
 use crate::process::NodeId;
 use crate::random::Rng;
 use crate::seal::Spoiled;
@@ -55,7 +56,7 @@ impl dyn Cluster + '_ {
         }
 
         // Give the fault its own random numbers, so that removing one fault leaves the others unchanged.
-        let PlannedFault { id, fault, name, lasts, .. } = faults.get(index).clone();
+        let PlannedFault { id, at, fault, name, lasts, .. } = faults.get(index).clone();
         let mut rng = Rng::named(faults.key, u64::from(id.fault) << 32 | u64::from(id.nth));
 
         // Find the targets, in groups such as the sides of a cut. If one is absent, look again when a role changes.
@@ -92,8 +93,12 @@ impl dyn Cluster + '_ {
         if let Some(why) = changes_nothing(&fault, Some(&hit)) {
             return self.cancel(index, why);
         }
-        self.env().faults.started += 1;
-        let number = self.env().faults.started;
+        let Environment { now, faults, .. } = self.env();
+        if *now > at || faults.trigger_node.is_some() {
+            faults.waited.push(Waited { id, until: *now, doer: faults.trigger_node });
+        }
+        faults.started += 1;
+        let number = faults.started;
         let words = self.inject(id, number, &fault, &hit, &targets, &mut rng);
 
         // Keep a lasting fault active until it heals. Note the life (the count of starts and crashes) of each target,

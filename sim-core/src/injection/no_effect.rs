@@ -3,7 +3,7 @@
 use super::Hit;
 use crate::environment::Environment;
 use crate::fault::{ArgumentValue, Fault, Links, Sides, Target};
-use crate::outcome::NoEffect;
+use crate::outcome::{NoEffect, Waited};
 use crate::process::NodeId;
 use crate::time::{Chance, Span};
 
@@ -23,6 +23,11 @@ impl Environment {
         });
         let all = over.chain(no_effect);
         all.map(|(id, kind, why)| NoEffect { id, kind, why: why.to_owned() }).collect()
+    }
+
+    /// The faults that have started only after they had waited for their events or their targets.
+    pub fn waited(&self) -> &[Waited] {
+        &self.faults.waited
     }
 
     /// Whether a fault is over, and has had no effect.

@@ -15,6 +15,7 @@ use crate::foreign::{
 };
 use crate::nodes::Roster;
 use crate::observe::{Cause, Machine};
+use crate::outcome::Waited;
 use crate::process::{NodeId, Process};
 use crate::random::{Stream, key};
 use crate::settings::Settings;
@@ -192,6 +193,8 @@ pub(crate) struct Schedule {
     pub(super) over: bool,
     /// No fault starts before this time.
     pub(super) quiet_until: Time,
+    /// Faults that have started after a wait.
+    pub waited: Vec<Waited>,
     /// Faults without an effect.
     pub no_effect: Vec<FaultId>,
     /// Their kinds, and why they had no effect.

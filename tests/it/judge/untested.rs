@@ -59,12 +59,19 @@ fn a_fault_needs_an_effect_even_if_another_one_has_it() {
 
 #[test]
 fn a_fault_must_last_as_long_as_it_says() {
-    let crash = |times| raft(&format!("faults = [{{ crash = 'n1', {times} }}]"));
+    let crash = |times: &str| raft(&format!("faults = [{{ crash = 'n1', {times} }}]"));
     assert_untested(&crash("at = '3s', for = '10s'"), "", "fault 1 (crash)");
     run(&crash("at = '3s', for = '1s'"), "run s.toml").ended(0);
 
     // One whole repetition is enough.
     run(&crash("at = '1s', every = '2500ms', for = '1s'"), "run s.toml").ended(0);
+
+    // The time that a fault waits for its event or its target counts too.
+    let late = "on = { event = 'leads', after = '3s' }";
+    assert_untested(&crash(&format!("{late}, for = '2s'")), "", "fault 1 (crash)");
+    run(&crash(&format!("{late}, for = '500ms'")), "run s.toml").ended(0);
+    let first_leader = raft("faults = [{ at = '0s', crash = 'leader', for = '4s' }]");
+    assert_untested(&first_leader, "", "fault 1 (crash)");
 }
 
 #[test]
