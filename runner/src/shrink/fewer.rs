@@ -4,8 +4,9 @@
 use super::neighbours::{FEWEST_NODES, smallest_cluster};
 use super::shrinker::{Code, Shrinker};
 use super::{HUGE, HUNT, SEEDS};
-use scenarios::edit::chances;
+use scenarios::edit::{chances, each_list};
 use scenarios::format::{Count, Scenario};
+use sim_core::fault::Target;
 use sim_core::{Chance, ScriptedOperation};
 use std::ops::Range;
 
@@ -101,6 +102,31 @@ impl Shrinker<'_> {
                 }
             }
         }
+
+        // One transaction may only cause the event of a fault that hits another one.
+        let without_waits = self.without_waits();
+        for index in few(all.len()).rev() {
+            let operations = Some(vec![all[index].clone()]);
+            if self.keep_on_some_seed(Scenario { operations, ..without_waits.clone() }, SEEDS) {
+                return;
+            }
+        }
+    }
+
+    /// The best scenario, in which each fault starts without its event, and names the node that has caused the event.
+    fn without_waits(&self) -> Scenario {
+        let mut scenario = self.best.clone();
+        for line in &mut scenario.faults {
+            let waited = self.outcome.faults.waited.iter().find(|it| it.id.fault == line.id);
+            let Some(doer) = waited.and_then(|waited| waited.doer) else { continue };
+            line.on = None;
+            each_list(line, &mut |targets| {
+                for target in targets.iter_mut().filter(|target| **target == Target::Doer) {
+                    *target = Target::Node(doer);
+                }
+            });
+        }
+        scenario
     }
 
     /// If the failure needs the constant behaviour of the network, the list of affected messages is long, and each
