@@ -16,6 +16,7 @@ pub fn all() -> Vec<Test> {
         Native long_a_departure_that_hangs_in_some_runs_names_its_seed,
         Native long_a_swarm_draws_actions_and_restarts_the_cluster,
         Native long_only_one_pattern_attacks_the_first_start,
+        Native no_random_fault_interrupts_a_command_that_sets_up_the_cluster,
     ]
 }
 
@@ -195,4 +196,18 @@ fn long_only_one_pattern_attacks_the_first_start() {
     assert_eq!(failing_seeds(&at_start, "first-start = 'safe'").len(), 0);
     assert_eq!(failing_seeds(&at_start, "first-start = 'exposed'").len(), 6);
     assert_eq!(failing_seeds(&format!("echo up; sleep 1; {unsynced}"), "").len(), 6);
+}
+
+fn no_random_fault_interrupts_a_command_that_sets_up_the_cluster() {
+    let room = Room::new();
+    let verdict = |service: &str, key: &str| {
+        room.write("service.sh", format!("{service}; echo up; sleep 1000"));
+        room.write("s.toml", [CLUSTER, key].concat());
+        result(&room, "--seed 7 --set nemesis.kinds=['kill']")["verdict"].clone()
+    };
+
+    // This seed kills a server during the start. Such a step cannot be repeated.
+    let once = "[ -e done ] || { mkdir begun || exit 1; sleep 3; : > done; }";
+    assert_eq!(verdict(once, ""), "broken");
+    assert_eq!(verdict("true", &format!("commands = [{{ run = '{once}' }}]")), "holds");
 }

@@ -450,9 +450,17 @@ impl RunState {
     pub(super) fn is_too_early(&self, planned: &PlannedFault) -> bool {
         let is_random = self.settings.first_random.is_some_and(|first| planned.id.fault >= first);
         if is_random && planned.name.as_deref() == Some(sim_core::foreign::DURING_START) {
-            return false;
+            return self.is_operator_setting_up();
         }
         is_random && !self.has_started()
+    }
+
+    /// Whether a command without a time is due. It is not under test, and often cannot continue after an interruption.
+    fn is_operator_setting_up(&self) -> bool {
+        let mut all = self.settings.roles.nodes.iter().zip(&self.nodes);
+        all.any(|(role, past)| {
+            past.was_ready && role.commands.get(past.commands).is_some_and(|(at, _)| at.is_none())
+        })
     }
 
     /// Returns whether it is the first one of its fault.
