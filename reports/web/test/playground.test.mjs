@@ -73,9 +73,13 @@ async function typed(page, line) {
 /** The frame of the report, once it is drawn. */
 async function report(page) {
   const frame = await (await page.waitForSelector("iframe")).contentFrame();
-  await frame.waitForFunction(() => window.splitbrain?.ready);
+  // A frame that is scrolled out of sight gets no animation frames, in which the default polls.
+  await frame.waitForFunction(() => window.splitbrain?.ready, undefined, { polling: 20 });
   return frame;
 }
+
+/** The steps of a story, without the names of its arrows, whose rows depend on the layout. */
+const story = (frame) => frame.locator(".storyrow :is(.caption, .time)").allTextContents();
 
 async function saved(page, control, folder) {
   const [download] = await Promise.all([page.waitForEvent("download"), control.click()]);
@@ -151,14 +155,14 @@ for (const algorithm of ALGORITHMS) {
       }
 
       // The file, Watch and Run have the run of the report.
-      const steps = await frame.locator(".storyrow").allTextContents();
+      const steps = await story(frame);
       const file = await saved(page, button(page, "Save the failure"), folder);
       const replayed = installed(folder, "replay", file, "--format", "json");
       await pressed(page, "Watch");
       assert.deepEqual([replayed.status, JSON.parse(replayed.stdout).digest.slice(0, 12)], [1, await digest(page)]);
       await button(page, "Go to the moment").waitFor();
       assert.equal((await pressed(page, "Run")).code, 1);
-      assert.deepEqual(await (await report(page)).locator(".storyrow").allTextContents(), steps);
+      assert.deepEqual(await story(await report(page)), steps);
     }
     assert.equal((await pressed(page, "Run without the bug")).code, 0);
     await pressed(page, "Find a bug");
