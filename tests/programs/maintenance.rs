@@ -206,7 +206,7 @@ fn no_random_fault_interrupts_a_command_that_sets_up_the_cluster() {
         result(&room, "--seed 7 --set nemesis.kinds=['kill']")["verdict"].clone()
     };
 
-    // This seed kills a server during the start. Such a step cannot be repeated.
+    // This step fails for ever once it was interrupted, and the seed kills a server during the start.
     let once = "[ -e done ] || { mkdir begun || exit 1; sleep 3; : > done; }";
     assert_eq!(verdict(once, ""), "broken");
     assert_eq!(verdict("true", &format!("commands = [{{ run = '{once}' }}]")), "holds");

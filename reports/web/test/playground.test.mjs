@@ -73,12 +73,12 @@ async function typed(page, line) {
 /** The frame of the report, once it is drawn. */
 async function report(page) {
   const frame = await (await page.waitForSelector("iframe")).contentFrame();
-  // A frame that is scrolled out of sight gets no animation frames, in which the default polls.
+  // By default, this polls on animation frames, which a browser may stop for a frame that is out of sight.
   await frame.waitForFunction(() => window.splitbrain?.ready, undefined, { polling: 20 });
   return frame;
 }
 
-/** The steps of a story, without the names of its arrows, whose rows depend on the layout. */
+/** The steps of a story. The labels of its arrows are left out, because the layout decides their rows. */
 const story = (frame) => frame.locator(".storyrow :is(.caption, .time)").allTextContents();
 
 async function saved(page, control, folder) {
